@@ -68,11 +68,10 @@ class Client:
         cert, key = (folder / "cert.pem", folder / "key.pem") if folder else (None, None)
         if cert and not cert.exists():
             cert = key = None
-        context = grpc.tls_context(self.trust(), cert, key)
         raw = self.lab.net.connect(host.address, 2379, timeout)
         raw.settimeout(timeout)
         try:
-            self.channel = grpc.Channel(raw, context, host.address)
+            self.channel = grpc.Channel(raw, grpc.tls_context(self.trust(), cert, key), host.address)
         except BaseException:
             raw.close()
             raise

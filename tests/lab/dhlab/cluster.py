@@ -115,8 +115,8 @@ def etcdctl(lab, host, *args, endpoints=None, password=None, check=True, timeout
     return host.exec(["/usr/bin/etcdctl", *args], env=env, check=check, timeout=timeout, **kwargs)
 
 
-def members(lab):
-    """{'members': [...], 'status': [...], 'errors': [...]} as real etcdctl gives them."""
+def members(lab, status=True):
+    """{'members': [...], 'status': [...], 'errors': [...]} as real etcdctl gives them; without `status` only the first."""
     errors = []
     for host in lab.hosts:
         if not host.init_pid() or not host.reachable(2379):
@@ -126,16 +126,14 @@ def members(lab):
             errors.append(f"{host.name}: {listed.stderr.strip().splitlines()[-1:]}")
             continue
         rows = json.loads(listed.stdout)["members"]
-        status = []
         for row in rows:
             row["id_hex"] = format(row["ID"], "x")
-            for url in row.get("clientURLs", []):
-                one = etcdctl(lab, host, "endpoint", "status", "-w", "json", endpoints=url,
-                              check=False)
-                if one.returncode == 0:
-                    status += json.loads(one.stdout)
-                else:
-                    errors.append(f"{url}: {one.stderr.strip().splitlines()[-1:]}")
-        return {"members": rows, "status": status, "errors": errors}
+        if not status:
+            return {"members": rows}
+        urls = [url for row in rows for url in row.get("clientURLs", [])]
+        answers = etcdctl(lab, host, "endpoint", "status", "-w", "json", endpoints=",".join(urls), check=False,
+                          timeout=20 * len(rows))
+        errors += answers.stderr.strip().splitlines() if answers.returncode != 0 else []
+        return {"members": rows, "status": json.loads(answers.stdout or "null") or [], "errors": errors}
     raise LabError("no host gives the member list" + "".join(f"\n  {e}" for e in errors),
                    hint=f"lab status --name {lab.name}")

@@ -24,6 +24,7 @@ class Host:
         self.dir = lab.dir / "hosts" / self.name
         self.upper = self.dir / "upper"
         self.cgroup = cgroup.of(lab.name, self.name)
+        self.init = None  # the pid that init_pid() found last
 
     # -- power ------------------------------------------------------------------------------
     def start(self):
@@ -39,7 +40,7 @@ class Host:
         with open(self.dir / "console.log", "ab") as log:
             subprocess.run(
                 ["setsid", "--fork", "unshare", "--mount", "--propagation=private", "--",
-                 str(paths.HERE / "launch-host"), str(self.dir), self.lab.lower, self.cgroup,
+                 str(paths.HERE / "launch-host"), str(self.dir), self.lab.overlay, self.cgroup,
                  str(self.lab.net.path), self.name],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=True, timeout=10,
                 env=ENVIRONMENT)
@@ -67,24 +68,28 @@ class Host:
             os.kill(pid, signal.SIGKILL)
         cgroup.kill(self.cgroup)
 
-    def nspawn_pid(self):
+    def has(self, pid):
+        """Whether the process is one of this host's, and has not ended."""
         try:
-            pid = int((self.dir / "pid").read_text())
+            os.readlink(f"/proc/{pid}/root")  # a zombie keeps its cgroup, but has no root
             with open(f"/proc/{pid}/cgroup", encoding="ascii") as f:
-                return pid if f"/{self.cgroup}/" in f.read().replace("\n", "/\n") else None
-        except (OSError, ValueError):
-            return None
+                return f"/{self.cgroup}/" in f.read().replace("\n", "/\n")
+        except OSError:
+            return False
 
     def init_pid(self):
         """The pid of the host's systemd, seen from outside; None while it does not run."""
-        nspawn = self.nspawn_pid()
-        if not nspawn:
-            return None
+        if not self.init or not self.has(self.init):
+            self.init = self.find_init()
+        return self.init
+
+    def find_init(self):
         try:
+            nspawn = int((self.dir / "pid").read_text())
             children = pathlib.Path(f"/proc/{nspawn}/task/{nspawn}/children").read_text().split()
-        except OSError:
+        except (OSError, ValueError):
             return None
-        for child in map(int, children):
+        for child in filter(self.has, map(int, children)):
             try:
                 status = pathlib.Path(f"/proc/{child}/status").read_text()
                 with open(f"/proc/{child}/comm", encoding="ascii") as f:

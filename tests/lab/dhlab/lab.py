@@ -18,15 +18,18 @@ from .writer import Writer
 
 
 class Lab:
-    """hosts: dh1..dhN at 10.128.1.149 and up; the first `members` of them are the cluster."""
+    """hosts: dh1..dhN at 10.128.1.149 and up; the first `members` of them are the cluster. `thrifty` is for many
+    labs on a few cores, and not for measuring: fsync() returns at once (no power cut here loses the page cache), and each
+    etcd has one thread."""
 
     def __init__(self, name="lab", hosts=3, members=1, keys=3000, suite="trixie", switches=None,
-                 dhetcd=True, meson_options=(), keep=False, replace=False, etcd_version=None):
+                 dhetcd=True, meson_options=(), keep=False, replace=False, etcd_version=None, thrifty=False):
         if not 1 <= members <= hosts <= 100:
             raise LabError(f"cannot make {members} members of {hosts} hosts",
                            hint="lab up --hosts 3 --members 1")
         self.name, self.suite, self.count = name, suite, hosts
         self.etcd_version = etcd_version  # None: what the suite's own package has
+        self.thrifty = thrifty
         self.dir = paths.lab_dir(name)
         self.members_at_start, self.keys = members, keys
         self.switches = sw.checked(switches or {})
@@ -34,7 +37,7 @@ class Lab:
         self.replace = replace  # up() ends a lab of that name that an earlier run left
         self.net = Network(name)
         self.hosts = [Host(self, n, address(n)) for n in range(1, hosts + 1)]
-        self.lower, self.born, self.timings = "", 0.0, {}
+        self.overlay, self.born, self.timings = "", 0.0, {}
 
     @classmethod
     def open(cls, name="lab"):
@@ -45,7 +48,7 @@ class Lab:
             raise LabError(f"no lab named '{name}' is up", hint=f"lab up --name {name}") from e
         lab = cls(name, facts["hosts"], facts["members"], facts["keys"], facts["suite"],
                   facts["switches"], facts["dhetcd"])
-        lab.lower, lab.born, lab.timings = facts["lower"], facts["born"], facts["timings"]
+        lab.overlay, lab.born, lab.timings = facts["overlay"], facts["born"], facts["timings"]
         return lab
 
     # -- life -------------------------------------------------------------------------------
@@ -78,7 +81,7 @@ class Lab:
             layers.append(self.dir / "install")
         if self.etcd_version:
             layers.append(etcd.layer(self.etcd_version))
-        self.lower = ":".join(str(x) for x in [*layers, base])
+        self.overlay = "lowerdir=" + ":".join(str(x) for x in [*layers, base]) + (",volatile" if self.thrifty else "")
         provision.common(self)
         for host in self.hosts:
             provision.host(self, host)
@@ -92,7 +95,7 @@ class Lab:
         self.mark("cluster")
         facts = {"hosts": self.count, "members": self.members_at_start, "keys": self.keys,
                  "suite": self.suite, "switches": self.switches, "dhetcd": self.dhetcd,
-                 "lower": self.lower, "born": self.born, "timings": self.timings}
+                 "overlay": self.overlay, "born": self.born, "timings": self.timings}
         paths.write(self.dir / "lab.json", json.dumps(facts, indent=2) + "\n")
 
     def mark(self, what):
@@ -251,8 +254,8 @@ class Lab:
             at.write(path, sw.edit(text, changes))
 
     # -- etcd -------------------------------------------------------------------------------
-    def members(self):
-        return cluster.members(self)
+    def members(self, status=True):
+        return cluster.members(self, status)
 
     def etcdctl(self, host, *args, **kwargs):
         """Real etcdctl as root, run in a host against its own member."""
@@ -266,7 +269,7 @@ class Lab:
             leaders = {s["Status"]["leader"] for s in now["status"]}
             return (len(voters) == len(now["members"]) == len(now["status"]) == count
                     and len(leaders) == 1 and now)
-        return wait_until(f"{count} healthy voters", healthy, timeout,
+        return wait_until(f"{count} healthy voters", healthy, timeout, every=0.3,
                           hint=f"lab members --name {self.name}")
 
     def writer(self, **kwargs):

@@ -10,6 +10,7 @@ import socket
 from .run import run
 
 BRIDGE, BRIDGE_ADDRESS, FIRST_HOST = "br0", "10.128.1.1", 149
+BRIDGE_MAC = "02:00:0a:80:01:01"  # without one of its own, it changes whenever a host is powered off or on
 CLONE_NEWNET = 0x40000000
 _libc = ctypes.CDLL(None, use_errno=True)
 
@@ -28,10 +29,13 @@ class Network:
     def up(self):
         run(["ip", "netns", "add", self.name])
         for command in (["link", "set", "lo", "up"],
-                        ["link", "add", BRIDGE, "type", "bridge"],
+                        ["link", "add", BRIDGE, "address", BRIDGE_MAC, "type", "bridge"],
                         ["addr", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE],
                         ["link", "set", BRIDGE, "up"]):
             run(["ip", "-n", self.name, *command])
+        # Each host gets a table of connections of its own: reading /proc/net/tcp walks all of it. Since Linux 6.1.
+        with self.inside(), contextlib.suppress(FileNotFoundError):
+            pathlib.Path("/proc/sys/net/ipv4/tcp_child_ehash_entries").write_text("1024", encoding="ascii")
 
     def down(self):
         if self.path.exists():

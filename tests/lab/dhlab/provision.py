@@ -38,6 +38,8 @@ def common(lab):
     paths.write(top / "etc/dh-standin.conf",
                 "".join(f"{k}={v}\n" for k, v in sorted(lab.switches.items())))
     paths.write(top / "opt/deephaven/installer/cluster.cnf", cluster_cnf(lab.hosts))
+    if lab.thrifty:
+        paths.write(top / "etc/systemd/system.conf.d/10-lab.conf", "[Manager]\nDefaultEnvironment=GOMAXPROCS=1 GOGC=400\n")
 
 
 def vendor_tree(top):

@@ -10,7 +10,7 @@ from .errors import LabError
 from .run import run
 
 IRISADMIN_ID = 2001
-RECIPE = "4"  # raise it when finish_base() changes
+RECIPE = "5"  # raise it when finish_base() changes
 UNPACK_SECONDS = 900
 
 # Of testing, a mirror may have a copy that is some weeks old; signatures are checked all the same. The security updates
@@ -21,7 +21,20 @@ MASKED = """
 etcd.service getty@tty1.service console-getty.service apt-daily.timer apt-daily-upgrade.timer
 dpkg-db-backup.timer fstrim.timer e2scrub_all.timer systemd-firstboot.service
 systemd-networkd-wait-online.service sshd-keygen.service systemd-pstore.service
+systemd-networkd-persistent-storage.service modprobe@.service
 """.split()
+
+# All that a boot starts of what the packages want started. The rest is for hardware and terminals, and makes each boot and
+# each reload of systemd take twice as long. logind starts when it is called.
+STARTED = """
+dbus.service dbus.socket systemd-journald.service systemd-journald.socket systemd-journald-dev-log.socket
+systemd-journal-flush.service systemd-journal-catalog-update.service systemd-sysusers.service
+systemd-tmpfiles-setup.service systemd-update-done.service systemd-user-sessions.service
+""".split()
+
+# Setting up a sandbox takes 0.1 s. Those of dhetcd's units are tested here; those of systemd's own are not.
+UNCONFINED = ("systemd-journald.service", "systemd-logind.service", "systemd-networkd.service")
+SANDBOX = ("Protect", "Private", "Restrict", "SystemCall", "ReadWritePaths", "ImportCredential")
 
 SSHD = """\
 HostKey /etc/ssh/ssh_host_ed25519_key
@@ -43,7 +56,7 @@ SystemMaxUse=200M
 def root(kind, suite, rebuild=False, say=print):
     """The path of a root file system, built now if it is not in the cache."""
     names = packages.lists(suite)[kind]
-    where = paths.cache() / f"{kind}-{suite}-{packages.key(suite, names, RECIPE)}"
+    where = paths.cache() / f"{kind}-{suite}-{packages.key(suite, names, RECIPE if kind == 'base' else '')}"
     if where.is_dir() and not rebuild:
         return where
     with paths.lock(paths.cache() / f"{kind}-{suite}.lock", 900, where):
@@ -89,6 +102,11 @@ def finish_base(at):
     for wants in (at / "etc/systemd/system").glob("*.wants/*"):
         if wants.name in MASKED:
             wants.unlink()
+    for wants in (at / "usr/lib/systemd/system").glob("*.wants/*"):
+        if wants.name not in STARTED:
+            wants.unlink()
+    for unit in UNCONFINED:
+        drop_lines(at / "usr/lib/systemd/system" / unit, *SANDBOX)
     enable = at / "etc/systemd/system/multi-user.target.wants/systemd-networkd.service"
     enable.symlink_to("/usr/lib/systemd/system/systemd-networkd.service")
     for generator in (at / "usr/lib/systemd/system-generators").iterdir():  # a container has nothing for them
@@ -110,8 +128,8 @@ def finish_base(at):
     (at / "etc/hostname").unlink(missing_ok=True)
 
 
-def drop_lines(path, word):
-    path.write_text("".join(x for x in path.read_text().splitlines(True) if word not in x))
+def drop_lines(path, *words):
+    path.write_text("".join(x for x in path.read_text().splitlines(True) if not any(word in x for word in words)))
 
 
 def remove(where):

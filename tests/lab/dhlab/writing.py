@@ -33,7 +33,7 @@ def write_all_the_time(lab, writer, rate):
             except (OSError, ValueError) as e:
                 print(f"{began:.3f} write {number}: {e}", flush=True)
                 client.close()
-                time.sleep(0.02)
+                time.sleep(max(0.02, 2 / rate if rate else 0))
                 continue
             acked.write(f"{number} {time.monotonic():.4f}\n")
             number += 1

@@ -19,7 +19,7 @@ class Site(Lab):
     def __init__(self, name, roles, hosts, ca="same", adds=1):
         self.roles = roles
         super().__init__(name=name, hosts=hosts, members=hosts - adds, keys=300, replace=True, meson_options=OPTIONS,
-                         switches={"ca": ca})
+                         switches={"ca": ca}, thrifty=True)
         self.added = self.hosts[hosts - adds:]
 
     def picture(self):

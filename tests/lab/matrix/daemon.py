@@ -156,7 +156,7 @@ class Daemon:
 
     @staticmethod
     def writer(lab):
-        return lab.writer(rate=10)
+        return lab.writer(rate=5)
 
     @staticmethod
     def begin(lab, point, case):

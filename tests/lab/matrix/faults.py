@@ -13,8 +13,9 @@ SHUTDOWN_SECONDS = 30  # no job may hold up a host that goes down
 
 # The worker does these to itself; at all other faults it waits at the point until they are done.
 BY_ITSELF = {"kill-worker": "kill", "enospc": "enospc", "eio": "eio"}
-FAULTS = (*BY_ITSELF, "kill-daemon", "power-job", "power-member", "power-new", "cut-new", "cut-job",
-          "reboot-job")
+# A point gets its faults in this order, beginning with any: neighbours are of different kinds.
+FAULTS = ("kill-worker", "power-job", "enospc", "cut-new", "power-member", "kill-daemon", "reboot-job", "eio", "power-new",
+          "cut-job")
 AWAY_FAULTS = ("power", "cut", "reboot")
 # After these no worker goes on as if nothing had been.
 FATAL = (*BY_ITSELF, "power-job")

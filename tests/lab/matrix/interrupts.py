@@ -79,7 +79,7 @@ def run_one(bench, one, place):
     if one.back:
         lab.break_script(lab.roles.new, points.SCRIPT, "fail")
     try:
-        with lab.writer(rate=10) as writer:
+        with lab.writer(rate=5) as writer:
             job = start(lab)
             place[0] = wait(bench, one, job)
             interrupt(lab, job, one.fault)

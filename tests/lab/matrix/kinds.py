@@ -58,7 +58,7 @@ class Addition:
 
     @staticmethod
     def writer(lab):
-        return lab.writer(rate=10)
+        return lab.writer(rate=5)
 
     def begin(self, lab, point, fault):
         """The job, which is to come to the point."""

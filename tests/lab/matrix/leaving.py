@@ -43,7 +43,7 @@ class Removal:
 
     @staticmethod
     def writer(lab):
-        return lab.writer(rate=10)
+        return lab.writer(rate=5)
 
     def order(self, lab):
         return ["dhetcd", self.kind, "--yes", "--no-block", lab.old.address, *(h.address for h in lab.added)]

@@ -1,37 +1,48 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """What no transaction may leave on a host once it has ended."""
 
+import contextlib
 import hashlib
 import json
 import os
+import pathlib
+
+from dhlab import cgroup
 
 # The names of files that are written beside others, and of those that belong there.
 TREES = ("/etc", "/var/lib/dhetcd", "/usr/illumon", "/root", "/tmp")
 OURS = ("dhetcd-recover", "dhetcd-add")
 # As the kernel cuts their names.
 PROCESSES = ("ssh", "dhetcd-worker", "systemd-stdio-b")
-UNITS = ("dhetcd-job-*", "dhetcd-exec-*", "dhetcd-host-*", "dhetcd-look-*", "dhetcd-install-*", "dhetcd-installer-*")
+UNITS = ("dhetcd-job-", "dhetcd-exec-", "dhetcd-host-", "dhetcd-look-", "dhetcd-install-", "dhetcd-installer-")
 
 
 def lines(lab, host, argv):
     return [x for x in lab.exec(host.name, argv, check=False).stdout.splitlines() if x.strip()]
 
 
+def ask(lab, host, service, method):
+    """The list that a method of systemd's or logind's manager returns."""
+    done = lab.exec(host.name, ["busctl", "--json=short", "call", f"org.freedesktop.{service}", f"/org/freedesktop/{service}",
+                                f"org.freedesktop.{service}.Manager", method])
+    return json.loads(done.stdout)["data"][0]
+
+
 def units(lab, host):
-    for line in lines(lab, host, ["systemctl", "list-units", "--plain", "--no-legend", "--all", *UNITS]):
-        yield f"unit {line}"
-    for line in lines(lab, host, ["systemctl", "--failed", "--plain", "--no-legend"]):
-        if "dhetcd-add@" not in line:
-            yield f"failed unit {line}"
-    for line in lines(lab, host, ["systemctl", "list-jobs", "--plain", "--no-legend"]):
-        if "No jobs" not in line:
-            yield f"job of systemd {line}"
+    for name, _, _, state, _, _, _, job, verb, _ in ask(lab, host, "systemd1", "ListUnits"):
+        if name.startswith(UNITS) or state == "failed" and not name.startswith("dhetcd-add@"):
+            yield f"{state} unit {name}"
+        if job:
+            yield f"job of systemd: {verb} {name}"
 
 
-def processes(lab, host):
-    for name in PROCESSES:
-        if lines(lab, host, ["pgrep", "-x", name]):
-            yield f"process {name}"
+def processes(host):
+    """As its own cgroup has them: no process has to be started for that."""
+    for pid in cgroup.processes(host.cgroup):
+        with contextlib.suppress(OSError):  # it has ended meanwhile
+            name = pathlib.Path(f"/proc/{pid}/comm").read_text().strip()
+            if name in PROCESSES:
+                yield f"process {name}"
 
 
 def files(host):
@@ -44,18 +55,31 @@ def files(host):
         yield f"runtime directory {runtime.name}"
     for tree in TREES:
         top = host.path(tree)
-        for path in top.rglob("*.dhetcd-*") if top.exists() else ():
-            if not any(name in path.name for name in OURS):
-                yield f"temporary file {tree}/{path.relative_to(top)}"
+        for folder, folders, names in os.walk(top):
+            for name in folders + names:
+                if ".dhetcd-" in name and not any(ours in name for ours in OURS):
+                    yield f"temporary file {tree}{folder.removeprefix(str(top))}/{name}"
 
 
 def inhibitors(lab, host):
     """logind's, of ours: (what, who, why, mode, uid, pid) each."""
-    done = lab.exec(host.name, ["busctl", "--json=short", "call", "org.freedesktop.login1", "/org/freedesktop/login1",
-                                "org.freedesktop.login1.Manager", "ListInhibitors"])
-    for one in json.loads(done.stdout)["data"][0]:
+    if not host.path("/run/systemd/inhibit").exists():  # nobody has called logind since the boot
+        return
+    for one in ask(lab, host, "login1", "ListInhibitors"):
         if "dhetcd" in one[1]:
             yield f"inhibitor {one}"
+
+
+def digests(folder):
+    """SHA-256 of each file and link below it."""
+    for entry in list(os.scandir(folder)):
+        if entry.is_symlink():
+            yield hashlib.sha256(os.fsencode(os.readlink(entry))).hexdigest()
+        elif entry.is_dir():
+            yield from digests(entry)
+        else:
+            with open(entry, "rb", buffering=0) as f:
+                yield hashlib.sha256(f.read()).hexdigest()
 
 
 def snapshots(host):
@@ -65,22 +89,22 @@ def snapshots(host):
             yield f"unfinished snapshot {at.name}"
             continue
         wanted = sorted(filter(None, json.loads((at / "info").read_text())["contents"]))
-        found = sorted(hashlib.sha256(os.fsencode(os.readlink(p)) if p.is_symlink() else p.read_bytes()).hexdigest()
-                       for p in (at / "files").rglob("*") if p.is_symlink() or p.is_file())
+        found = sorted(digests(at / "files")) if (at / "files").exists() else []
         if wanted != found:
             yield f"damaged snapshot {at.name}"
 
 
 def of(lab, host):
     """One line for each thing."""
-    return [f"{host.name}: {x}" for x in (*units(lab, host), *processes(lab, host), *inhibitors(lab, host), *files(host),
+    return [f"{host.name}: {x}" for x in (*units(lab, host), *processes(host), *inhibitors(lab, host), *files(host),
                                           *snapshots(host))]
 
 
-def listeners(lab, host):
+def listeners(host):
     """What listens on the host: (address, port) of TCP."""
     found = set()
-    for line in lines(lab, host, ["cat", "/proc/net/tcp", "/proc/net/tcp6"]):
+    tables = [pathlib.Path(f"/proc/{host.init_pid()}/net/{name}").read_text() for name in ("tcp", "tcp6")]
+    for line in "".join(tables).splitlines():
         fields = line.split()
         if fields[3:4] == ["0A"]:
             address, port = fields[1].rsplit(":", 1)

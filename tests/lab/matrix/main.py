@@ -33,6 +33,7 @@ def arguments():
     parser.add_argument("--minutes", type=float, help="begin no case that may end later; default 7 where cases "
                         "are chosen")
     parser.add_argument("--fault", action="append", choices=kinds.FAULTS, help="only these")
+    parser.add_argument("--faults", type=int, metavar="N", help="only so many at each point")
     parser.add_argument("--jobs", type=int, default=1, help="so many labs side by side: NAME-1, NAME-2, …")
     parser.add_argument("--record", metavar="FILE", help="append a JSON line for each case")
     parser.add_argument("--resume", action="store_true", help="leave out what the FILE of --record has as good")
@@ -59,8 +60,9 @@ def all_cases(declared, args, rng, other):
         rng.shuffle(chosen)
         rng.shuffle(order)
         chosen = chosen if args.phase else with_few_others(chosen, other)
-    for turn in range(len(order)):
-        for i, point in enumerate(chosen):
+    for turn in range(args.faults or len(order)):
+        for point in chosen:
+            i = declared.index(point)  # the same cases, whichever phases are chosen
             possible = [f for f in order if f in kinds.of(point)[0].faults]
             if turn < len(possible):
                 todo.append((point, kinds.where(point, possible[(i + turn) % len(possible)], i + turn)))
@@ -93,7 +95,7 @@ def choose(declared, args, rng, other, first):
     found = [named(c, declared) for c in args.case] or all_cases(declared, args, rng, other)
     todo = [Case(shape_of(point, args, rng), point, fault) for point, fault in found]
     mixed = not (args.all or args.case or args.phase or args.fault or args.shape)
-    size = BATCH - INTERRUPTS if mixed else len({case.point for case in todo}) if args.all else BATCH
+    size = BATCH - INTERRUPTS if mixed else len({case.point for case in todo}) * (args.faults or 1) if args.all else BATCH
     order, result = [first, *kinds.SHAPES], []
     for at in range(0, len(todo), size):
         batch = todo[at:at + size]

@@ -48,7 +48,7 @@ def states(lab):
 
 def members(lab):
     return {(m["ID"], m.get("name", ""), tuple(m["peerURLs"]), m.get("isLearner", False))
-            for m in lab.members()["members"]}
+            for m in lab.members(status=False)["members"]}
 
 
 def keys(lab, prefix=KEYS):
@@ -62,7 +62,7 @@ def keys(lab, prefix=KEYS):
 
 
 def listeners(lab):
-    return {h.name: leftovers.listeners(lab, h) for h in lab.hosts}
+    return {h.name: leftovers.listeners(h) for h in lab.hosts}
 
 
 def picture(lab):
@@ -186,11 +186,9 @@ def check_unchanged(lab, before):
 # -- data -----------------------------------------------------------------------------------------
 def hashes(lab, hosts):
     """(hash, revision) of each."""
-    found = set()
-    for host in hosts:
-        one = json.loads(lab.etcdctl(host.name, "endpoint", "hashkv", "-w", "json").stdout)[0]["HashKV"]
-        found.add((one["hash"], one["header"]["revision"]))
-    return found
+    urls = ",".join(f"https://{host.address}:2379" for host in hosts)
+    answers = json.loads(lab.etcdctl(hosts[0].name, "endpoint", "hashkv", "-w", "json", endpoints=urls).stdout)
+    return {(one["HashKV"]["hash"], one["HashKV"]["header"]["revision"]) for one in answers}
 
 
 def check_data(lab, before, writer, count, fault=None):

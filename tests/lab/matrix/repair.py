@@ -85,7 +85,7 @@ class Repair(daemon.AtWork):
         return points.ends(point, fault, STEPS)
 
     def writer(self, lab):
-        return lab.writer(rate=10)
+        return lab.writer(rate=5)
 
     def begin(self, lab, point, fault):
         self.arm(lab, point, fault)

@@ -112,7 +112,7 @@ class Rescue(daemon.AtWork):
         return {"succeeded"} if point.startswith(RESCUED) else points.ends(point, fault, STEPS)
 
     def writer(self, lab):
-        return Patient(lab, rate=10)
+        return Patient(lab, rate=5)
 
     def begin(self, lab, point, fault):
         """While what is stuck is tried again, as after a boot, it is refused."""

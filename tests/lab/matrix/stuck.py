@@ -28,7 +28,7 @@ class Stuck(daemon.AtWork):
         return {"stuck"}
 
     def writer(self, lab):
-        return rescue.Patient(lab, rate=10)
+        return rescue.Patient(lab, rate=5)
 
     def begin(self, lab, point, fault):
         lab.wait_idle()

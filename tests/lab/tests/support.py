@@ -112,7 +112,7 @@ class LabCase(unittest.TestCase):
     @classmethod
     def new_lab(cls):
         prefix = os.environ.get("DHETCD_LAB_PREFIX", "")  # two checkouts may run the same class at once
-        cls.lab = Lab(name=(prefix + cls.__name__.lower())[:31], replace=True, **cls.lab_options)
+        cls.lab = Lab(name=(prefix + cls.__name__.lower())[:31], replace=True, thrifty=True, **cls.lab_options)
         cls.lab.up()
 
     @classmethod
