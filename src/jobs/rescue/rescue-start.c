@@ -46,8 +46,11 @@ int rescue_start_alone(Work *w, const char *step, char **reterr) {
         int r;
 
         r = host_manage_unit(own->client, w->job, step, "start", timeout, reterr);
-        if (r >= 0)
-                r = note_once(w, "ready", reterr);
+        if (r < 0) {
+                (void) (note_once(w, "start-failed", NULL) < 0);
+                return r;
+        }
+        r = note_once(w, "ready", reterr);
         if (r >= 0 && !w->rescue.snapshot)
                 r = rescue_stop_forcing(w, step, reterr);
         if (r >= 0 && json_is_true(txn_recall(w->transaction, "enabled")))
@@ -111,9 +114,15 @@ static int forget_boot(Work *w, char **reterr) {
         return txn_remember(w->transaction, "boot", json_null(), reterr);
 }
 
-/* 1: it was ready, and clients may have written, whether or not we could since; or nobody knows, as what systemd knew
- * of it went with the boot. rescue-release starts it then, where it does not run. 0: it never was, or the other members
- * have a quorum since that boot, and what they acknowledge counts. Else it is not known yet. */
+/* Nobody saw how the start ended, so clients may have written, or soon will. That counts, unless the other members
+ * have a quorum again. rescue-release starts etcd where it does not run. */
+static int assume_started(Work *w, char **reterr) {
+        int r = is_still_lost(w);
+
+        return r != 0 ? r : forget_boot(w, reterr);
+}
+
+/* Returns 1 if etcd was ready or may have been, 0 if it never was, and an error if that is not known yet. */
 static int rescue_start_happened(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
@@ -127,18 +136,18 @@ static int rescue_start_happened(void *world, char **reterr) {
         if (r < 0)
                 return r;
         boot = json_string_value(txn_recall(w->transaction, "boot"));
-        if (boot && !streq(boot, facts.boot_id)) {
-                r = is_still_lost(w);
-                return r != 0 ? r : forget_boot(w, reterr);
-        }
+        if (boot && !streq(boot, facts.boot_id))
+                return assume_started(w, reterr);
         state = facts.unit.active_state;
         if (streq(state, "active"))
                 return 1;
         if (facts.unit.job)
                 return fail(reterr, -EAGAIN, "%s: a job of systemd for %s is not done yet", own->address, DH_ETCD_UNIT);
-        if (streq(state, "inactive") || streq(state, "failed") || streq(facts.unit.sub_state, "auto-restart"))
-                return boot ? forget_boot(w, reterr) : 0;
-        return fail(reterr, -EAGAIN, "%s: %s is %s", own->address, DH_ETCD_UNIT, state ?: "not known");
+        if (!streq(state, "inactive") && !streq(state, "failed") && !streq(facts.unit.sub_state, "auto-restart"))
+                return fail(reterr, -EAGAIN, "%s: %s is %s", own->address, DH_ETCD_UNIT, state ?: "not known");
+        if (!boot)
+                return 0;
+        return txn_recall(w->transaction, "start-failed") ? forget_boot(w, reterr) : assume_started(w, reterr);
 }
 
 /* systemd may be about to start it once more. It is not enabled: that comes after the note that it was ready, and then
