@@ -380,7 +380,7 @@ static int ascend(Ancestors *a, int *fd) {
         a->n--;
         if (fstat(next, &st) < 0)
                 return -errno;
-        return st.st_dev == a->items[a->n].device && st.st_ino == a->items[a->n].inode ? 0 : -ESTALE;
+        return st.st_dev == a->items[a->n].device && st.st_ino == a->items[a->n].inode ? 0 : -EAGAIN;
 }
 
 /* Removes what can be removed at once. 1: `ret` is a directory that is not empty. */

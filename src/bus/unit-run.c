@@ -28,7 +28,7 @@ int unit_job_result_check(const char *result, const char **ret_meaning) {
                 { "assert", -EPROTO, "an assertion of the unit does not hold" },
                 { "unsupported", -EOPNOTSUPP, "not supported by this system" },
                 { "collected", -ECANCELED, "the unit was unloaded" },
-                { "once", -ESTALE, "the unit may be started only once in a boot" },
+                { "once", -ENOEXEC, "the unit may be started only once in a boot" },
                 { "frozen", -EDEADLK, "the unit is frozen" },
                 { "concurrency", -EBUSY, "the unit's slice runs as many units as it may" },
         };

@@ -10,6 +10,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
+#include "bus/names.h"
 #include "data-place.h"
 
 static bool is_below(const char *path, const char *dir) {
@@ -37,10 +38,10 @@ int data_path_find(const char *path, const char *elsewhere, char **ret, char **r
         r = data_place_find(path, &p, reterr);
         if (r < 0)
                 return r;
-        if (is_of_system(path) || (!is_below(path, DATA_ROOT) && !(elsewhere && is_below(path, elsewhere))))
+        if (is_of_system(path) || (!is_below(path, DH_ETCD_DATA_ROOT) && !(elsewhere && is_below(path, elsewhere))))
                 return fail(
                         reterr, -EPERM,
-                        "the data directory '%s' is not below " DATA_ROOT
+                        "the data directory '%s' is not below " DH_ETCD_DATA_ROOT
                         "; if it is to be there, name the directory above it as DataDirectory= in the section [etcd] "
                         "of /etc/dhetcd/dhetcd.conf",
                         SHORT(path));

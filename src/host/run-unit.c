@@ -44,7 +44,7 @@ static int add_writable(char ***list, const char *path, size_t n) {
 static int add_data(char ***list, const Config *config) {
         _cleanup_free_ char *vendors = NULL;
         DataPlace own;
-        int r = strv_append(list, "-/var/lib/etcd");
+        int r = strv_append(list, "-" DH_ETCD_DATA_ROOT);
 
         if (r >= 0 && config && config->data_directory)
                 r = add_writable(list, config->data_directory, strlen(config->data_directory));

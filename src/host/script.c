@@ -18,7 +18,6 @@
 #include "request.h"
 #include "txn/snapshot.h"
 
-#define DATA_ROOT "/var/lib/etcd"
 #define LOGS "-/var/log/deephaven"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* systemd ends the script by itself; this is for a systemd that does not */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
@@ -66,7 +65,7 @@ static int describe(const Call *c, const Script *s, const char *unit, const char
         if (s->stage)
                 add_copies(&p, copies, s->stage->roots);
         /* etcd's data is none of its business. */
-        unit_property(&p, "TemporaryFileSystem", "a(ss)", 1, DATA_ROOT, "mode=0755");
+        unit_property(&p, "TemporaryFileSystem", "a(ss)", 1, DH_ETCD_DATA_ROOT, "mode=0755");
         unit_property_step_fields(&p, c->job, c->step, c->address, unit);
         return unit_properties_close(&p, ret);
 }

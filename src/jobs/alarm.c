@@ -7,21 +7,20 @@
 #include "basic/error.h"
 #include "cluster.h"
 
-#define ETCDCTL "/usr/illumon/latest/bin/etcdctl.sh"
 
 static char *explain(const char *type, const char *on, int64_t revision) {
         if (streq(type, "NOSPACE"))
                 return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
-                              "writes. Make room, then clear the alarm: " ETCDCTL " compact %" PRId64 "; " ETCDCTL
-                              " defrag --cluster; " ETCDCTL " alarm disarm",
+                              "writes. Make room, then clear the alarm: " DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL
+                              " defrag --cluster; " DH_ETCDCTL " alarm disarm",
                               on, revision);
         if (streq(type, "CORRUPT"))
                 return format("alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
-                              "reads and writes. Remove that member with " ETCDCTL " member remove, then clear the "
-                              "alarm: " ETCDCTL " alarm disarm; then add it again with empty data: dhetcd add "
+                              "reads and writes. Remove that member with " DH_ETCDCTL " member remove, then clear the "
+                              "alarm: " DH_ETCDCTL " alarm disarm; then add it again with empty data: dhetcd add "
                               "--move-data-aside %s",
                               on, on);
-        return format("alarm %s on %s. Look it up in etcd's documentation, then clear it: " ETCDCTL " alarm disarm",
+        return format("alarm %s on %s. Look it up in etcd's documentation, then clear it: " DH_ETCDCTL " alarm disarm",
                       type, on);
 }
 

@@ -7,8 +7,8 @@
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
+#include "known-hosts.h"
 
-#define GLOBAL_KNOWN_HOSTS "/etc/ssh/ssh_known_hosts"
 #define USER_MAX 64U
 #define ALIVE_QUESTIONS 3U
 #define BRIDGE "systemd-stdio-bridge"

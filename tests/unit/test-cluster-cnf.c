@@ -220,8 +220,8 @@ static void test_generated_check(void **state) {
         } cases[] = {
                 { ONE, 0 },
                 { ONE "DH_NODE_COUNT=1\n", 1 },
-                { ONE "DH_NODE_COUNT=2\n", -ESTALE },
-                { ONE "DH_NODE_COUNT=\n", -ESTALE },
+                { ONE "DH_NODE_COUNT=2\n", -EDOM },
+                { ONE "DH_NODE_COUNT=\n", -EDOM },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {

@@ -224,7 +224,7 @@ static void test_result_strings(void **state) {
                 { "assert", -EPROTO },
                 { "unsupported", -EOPNOTSUPP },
                 { "collected", -ECANCELED },
-                { "once", -ESTALE },
+                { "once", -ENOEXEC },
                 { "frozen", -EDEADLK },
                 { "concurrency", -EBUSY },
                 { "from-the-future", -EPROTO },

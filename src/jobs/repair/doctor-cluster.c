@@ -7,7 +7,6 @@
 #include "doctor.h"
 #include "jobs/forecast.h"
 
-#define ETCDCTL "/usr/illumon/latest/bin/etcdctl.sh"
 
 /* ---- the cluster as a whole ---- */
 
@@ -43,7 +42,7 @@ static void cluster_silent(Doctor *d) {
                                "dhetcd cluster # start those that do not answer; where they are lost for good: dhetcd "
                                "rescue");
         else
-                doctor_command(f, NULL, "%s endpoint status --cluster", ETCDCTL);
+                doctor_command(f, NULL, "%s endpoint status --cluster", DH_ETCDCTL);
 }
 
 static void alarms(Doctor *d) {
@@ -51,7 +50,7 @@ static void alarms(Doctor *d) {
 
         if (text)
                 doctor_command(doctor_found(d, NULL, "%s", json_get_string(d->cluster, "alarms_explained") ?: text),
-                               NULL, "%s alarm list # in the end: alarm disarm", ETCDCTL);
+                               NULL, "%s alarm list # in the end: alarm disarm", DH_ETCDCTL);
 }
 
 /* ---- versions ---- */
@@ -138,7 +137,7 @@ static void dead_learner(Doctor *d, const json_t *m, const char *address, const 
         f = doctor_found(d, address, "member %s is a learner that %s%s", id,
                          never ? "has never started" : "does not answer",
                          has_data(facts) ? "; its data directory is in use" : "");
-        doctor_command(f, NULL, "%s member remove %s", ETCDCTL, id);
+        doctor_command(f, NULL, "%s member remove %s", DH_ETCDCTL, id);
         if (never && !has_data(facts) && !unit_runs(facts) && !a_job_may_own_it(d))
                 doctor_fix(f, json_pack("{ss}", "member", id));
 }
@@ -150,7 +149,7 @@ static void learner_left(Doctor *d, const json_t *m, const char *address, const 
             a_job_may_own_it(d))
                 return;
         doctor_command(doctor_found(d, address, "member %s answers, and no job of dhetcd is at work", id), NULL,
-                       "%s member promote %s # or, where it has not caught up: member remove %s", ETCDCTL, id, id);
+                       "%s member promote %s # or, where it has not caught up: member remove %s", DH_ETCDCTL, id, id);
 }
 
 static void phantom_voter(Doctor *d, const json_t *m, const char *address, const HostFacts *facts) {
@@ -168,7 +167,7 @@ static void phantom_voter(Doctor *d, const json_t *m, const char *address, const
                          other                     ? "is answered for by another member"
                          : doctor_never_started(m) ? "has never started, but votes"
                                                    : "votes, but its host has neither its data nor etcd running");
-        doctor_command(f, NULL, "%s member remove %s", ETCDCTL, id);
+        doctor_command(f, NULL, "%s member remove %s", DH_ETCDCTL, id);
 }
 
 static void voter_silent(Doctor *d, const json_t *m, const char *address, const HostFacts *facts) {
