@@ -298,10 +298,6 @@ int open_directory(int dir_fd, DIR **ret) {
         return 0;
 }
 
-void fd_path(int fd, char ret[static FD_PATH_SIZE]) {
-        (void) snprintf(ret, FD_PATH_SIZE, "/proc/self/fd/%d", fd);
-}
-
 int list_directory(int dir_fd, size_t max, char ***ret) {
         _cleanup_strv_ char **names = calloc(1, sizeof(char *));
         _cleanup_(closedirp) DIR *dir = NULL;

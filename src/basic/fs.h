@@ -56,7 +56,9 @@ int fsync_path(const char *path) _must_check_;
 
 /* How the kernel names an open file, for the calls that know no descriptors, or none of O_PATH. */
 #define FD_PATH_SIZE 32U
-void fd_path(int fd, char ret[static FD_PATH_SIZE]);
+static inline void fd_path(int fd, char ret[static FD_PATH_SIZE]) {
+        (void) snprintf(ret, FD_PATH_SIZE, "/proc/self/fd/%d", fd);
+}
 
 /* The names in an open directory, sorted; no more than `max`. Caller frees. */
 int list_directory(int dir_fd, size_t max, char ***ret) _must_check_;

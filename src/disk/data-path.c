@@ -11,7 +11,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "data-place.h"
+#include "vendor/config-yaml.h"
 
 static bool is_below(const char *path, const char *dir) {
         size_t n = strlen(dir);
@@ -74,4 +74,17 @@ int data_path_check_writable(const char *path, char **reterr) {
                     "%s cannot be written: %s; let dhetcdd write there: systemctl edit dhetcdd, with [Service] and "
                     "ReadWritePaths=%s",
                     above, strerror(errno), above);
+}
+
+int data_place_find_own(DataPlace *ret, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_free_ char *real = NULL;
+        int r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
+
+        if (r < 0)
+                return r;
+        if (!config->data_dir)
+                return fail(reterr, -ENOKEY, "%s has no data-dir", DH_ETCD_CONFIG);
+        r = data_path_find_configured(config->data_dir, &real, reterr);
+        return r < 0 ? r : data_place_find(real, ret, reterr);
 }

@@ -4,8 +4,7 @@
 /* Where etcd's data may be. config.yaml names the directory and belongs to the user etcd: root moves and owns only what
  * root has set aside for it. */
 
-#include "basic/cleanup.h"
-
+#include "data-place.h"
 
 /* The data directory without symlinks: a plain path below DH_ETCD_DATA_ROOT, or below `elsewhere` (root's configuration; may
  * be NULL). A symlink that root made may lead anywhere but into the system, one of somebody else is -EPERM. Caller
@@ -18,3 +17,6 @@ int data_path_find_configured(const char *path, char **ret, char **reterr) _must
 /* Whether it could be made and filled here: -EROFS on a read-only file system, as systemd makes for us what root has
  * not set aside. `path` is without symlinks. */
 int data_path_check_writable(const char *path, char **reterr) _must_check_;
+
+/* The data directory that config.yaml names, where root has set aside a place for it. */
+int data_place_find_own(DataPlace *ret, char **reterr) _must_check_;

@@ -11,9 +11,7 @@
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "bus/names.h"
-#include "vendor/config-yaml.h"
 #include "data-directory.h"
-#include "data-path.h"
 
 /* ---- where it is ---- */
 
@@ -44,19 +42,6 @@ int data_place_find(const char *path, DataPlace *ret, char **reterr) {
         memcpy(ret->parent, real, (size_t) (slash - real));
         ret->parent[slash - real] = '\0';
         return 0;
-}
-
-int data_place_find_own(DataPlace *ret, char **reterr) {
-        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        _cleanup_free_ char *real = NULL;
-        int r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
-
-        if (r < 0)
-                return r;
-        if (!config->data_dir)
-                return fail(reterr, -ENOKEY, "%s has no data-dir", DH_ETCD_CONFIG);
-        r = data_path_find_configured(config->data_dir, &real, reterr);
-        return r < 0 ? r : data_place_find(real, ret, reterr);
 }
 
 bool data_place_is_vendors(const char *parent) {

@@ -17,9 +17,6 @@ typedef struct DataPlace {
 /* A plain absolute path, at least two deep. A symlink that root made is followed, another one is -EPERM. */
 int data_place_find(const char *path, DataPlace *ret, char **reterr) _must_check_;
 
-/* The data directory that config.yaml names, where root has set aside a place for it. */
-int data_place_find_own(DataPlace *ret, char **reterr) _must_check_;
-
 /* Whether a directory, without links, is the vendor's own for etcd's data: then it is etcd's, too. Not where root's
  * link leads from there to the top of a disk, like /data. */
 bool data_place_is_vendors(const char *parent);

@@ -7,6 +7,7 @@
 #include "etcd-internal.h"
 
 #include "basic/error.h"
+#include "basic/failpoint.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
 
@@ -145,4 +146,37 @@ int etcd_request(EtcdClient *c, const EtcdRequest *q, char **reterr) {
                 with_token = true;
                 grpc_clear_error(reterr);
         }
+}
+
+typedef struct Unary {
+        const ProtobufCMessageDescriptor *descriptor;
+        ProtobufCMessage *message;
+        bool malformed;
+} Unary;
+
+static int on_unary(const uint8_t *data, size_t size, void *userdata) {
+        Unary *u = userdata;
+        int r = etcd_unpack(u->descriptor, data, size, &u->message);
+
+        u->malformed = r == -EPROTO;
+        return r;
+}
+
+int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *descriptor, void *ret, char **reterr) {
+        Unary u = { .descriptor = descriptor };
+        _cleanup_message_ ProtobufCMessage *message = NULL;
+        int r;
+
+        q.on_message = on_unary;
+        q.userdata = &u;
+        r = etcd_request(c, &q, reterr);
+        message = u.message;
+        if (u.malformed)
+                return etcd_malformed(q.endpoint, q.method, "a message that cannot be read", reterr);
+        if (r >= 0 && q.changes_cluster && FAILPOINT_LOSES(grpc_method_name(q.method)))
+                r = fail(reterr, -ETIMEDOUT, "%s at %s: the answer was lost", grpc_method_name(q.method), q.endpoint);
+        if (r < 0)
+                return r;
+        *(ProtobufCMessage **) ret = TAKE_PTR(message);
+        return 0;
 }

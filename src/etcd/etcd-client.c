@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The client itself: its options, its channels, and one call with one answer. Who may call is etcd-auth.c's. */
+/* The client itself: its options, its channels, and how answers are unpacked. */
 
 #include "etcd-internal.h"
 
 #include "basic/error.h"
-#include "basic/failpoint.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
 
@@ -43,6 +42,17 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr)
 
         *ret = TAKE_PTR(c);
         return 0;
+}
+
+void etcd_route_done(EtcdRoute *route) {
+        free(route->endpoint);
+        strv_free(route->urls);
+        *route = (EtcdRoute){};
+}
+
+void etcd_routes_free(EtcdClient *c) {
+        while (c->n_routes > 0)
+                etcd_route_done(&c->routes[--c->n_routes]);
 }
 
 EtcdClient *etcd_client_free(EtcdClient *c) {
@@ -106,65 +116,6 @@ int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char 
         return 0;
 }
 
-static int pack_frame(const ProtobufCMessage *message, uint8_t **ret, size_t *ret_size) {
-        size_t size = protobuf_c_message_get_packed_size(message);
-        uint8_t *frame;
-
-        if (size > GRPC_MESSAGE_SIZE_MAX)
-                return -E2BIG;
-        frame = malloc(GRPC_PREFIX_SIZE + size);
-        if (!frame)
-                return -ENOMEM;
-        grpc_frame_prefix(frame, (uint32_t) size);
-        protobuf_c_message_pack(message, frame + GRPC_PREFIX_SIZE);
-        *ret = frame;
-        *ret_size = GRPC_PREFIX_SIZE + size;
-        return 0;
-}
-
-int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, const GrpcError **ret_why,
-                      uint64_t *ret_messages, char **reterr) {
-        GrpcCall call = {
-                .method = q->method,
-                .token = token,
-                .deadline = q->deadline,
-                .idle = q->idle,
-                .fresh = q->changes_cluster,
-                .cancel_fd = c->cancel_fd,
-                .on_message = q->on_message,
-                .userdata = q->userdata,
-        };
-        GrpcStatus status = {};
-        GrpcChannel *channel;
-        const GrpcError *why;
-        uint8_t *frame;
-        int r;
-
-        *ret_why = NULL;
-        *ret_messages = 0;
-        r = etcd_channel(c, q->endpoint, q->deadline, &channel, reterr);
-        if (r < 0)
-                return r;
-        r = pack_frame(q->message, &frame, &call.frame_size);
-        if (r < 0)
-                return r;
-
-        call.frame = frame;
-        r = grpc_call(channel, &call, &status, reterr);
-        explicit_bzero(frame, call.frame_size); /* it may hold the password */
-        free(frame);
-        *ret_messages = status.messages;
-        if (r < 0)
-                etcd_channel_failed(c, q->endpoint);
-        if (r < 0 || status.code == GRPC_OK)
-                return r;
-
-        *ret_why = why = grpc_error_lookup(status.code, status.message);
-        return fail(reterr, why->error, "%s at %s: %s (etcd says, with code %u: %s)", grpc_method_name(q->method),
-                    grpc_channel_endpoint(channel), why->sentence, status.code,
-                    status.message[0] ? status.message : "nothing");
-}
-
 static void *bounded_alloc(void *userdata, size_t size) {
         size_t *left = userdata;
 
@@ -186,39 +137,6 @@ int etcd_unpack(const ProtobufCMessageDescriptor *descriptor, const uint8_t *dat
         if (!message)
                 return -EPROTO;
         *(ProtobufCMessage **) ret = message;
-        return 0;
-}
-
-typedef struct Unary {
-        const ProtobufCMessageDescriptor *descriptor;
-        ProtobufCMessage *message;
-        bool malformed;
-} Unary;
-
-static int on_unary(const uint8_t *data, size_t size, void *userdata) {
-        Unary *u = userdata;
-        int r = etcd_unpack(u->descriptor, data, size, &u->message);
-
-        u->malformed = r == -EPROTO;
-        return r;
-}
-
-int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *descriptor, void *ret, char **reterr) {
-        Unary u = { .descriptor = descriptor };
-        _cleanup_message_ ProtobufCMessage *message = NULL;
-        int r;
-
-        q.on_message = on_unary;
-        q.userdata = &u;
-        r = etcd_request(c, &q, reterr);
-        message = u.message;
-        if (u.malformed)
-                return etcd_malformed(q.endpoint, q.method, "a message that cannot be read", reterr);
-        if (r >= 0 && q.changes_cluster && FAILPOINT_LOSES(grpc_method_name(q.method)))
-                r = fail(reterr, -ETIMEDOUT, "%s at %s: the answer was lost", grpc_method_name(q.method), q.endpoint);
-        if (r < 0)
-                return r;
-        *(ProtobufCMessage **) ret = TAKE_PTR(message);
         return 0;
 }
 

@@ -75,17 +75,6 @@ int etcd_member_endpoint(const EtcdMember *m, char **ret) {
 
 /* ---- which of them answers ---- */
 
-static void route_done(EtcdRoute *route) {
-        free(route->endpoint);
-        strv_free(route->urls);
-        *route = (EtcdRoute){};
-}
-
-void etcd_routes_free(EtcdClient *c) {
-        while (c->n_routes > 0)
-                route_done(&c->routes[--c->n_routes]);
-}
-
 static int route_parse(const char *endpoint, EtcdRoute *ret) {
         _cleanup_free_ char *urls = strndup(endpoint, strcspn(endpoint, "#"));
         const char *id = strchr(endpoint, '#');
@@ -220,7 +209,7 @@ int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcCha
                 route = c->routes + c->n_routes;
                 r = route_parse(endpoint, route);
                 if (r < 0) {
-                        route_done(route);
+                        etcd_route_done(route);
                         return r;
                 }
                 c->n_routes++;
@@ -235,4 +224,63 @@ void etcd_channel_failed(EtcdClient *c, const char *endpoint) {
 
         if (route)
                 route->found = false;
+}
+
+static int pack_frame(const ProtobufCMessage *message, uint8_t **ret, size_t *ret_size) {
+        size_t size = protobuf_c_message_get_packed_size(message);
+        uint8_t *frame;
+
+        if (size > GRPC_MESSAGE_SIZE_MAX)
+                return -E2BIG;
+        frame = malloc(GRPC_PREFIX_SIZE + size);
+        if (!frame)
+                return -ENOMEM;
+        grpc_frame_prefix(frame, (uint32_t) size);
+        protobuf_c_message_pack(message, frame + GRPC_PREFIX_SIZE);
+        *ret = frame;
+        *ret_size = GRPC_PREFIX_SIZE + size;
+        return 0;
+}
+
+int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, const GrpcError **ret_why,
+                      uint64_t *ret_messages, char **reterr) {
+        GrpcCall call = {
+                .method = q->method,
+                .token = token,
+                .deadline = q->deadline,
+                .idle = q->idle,
+                .fresh = q->changes_cluster,
+                .cancel_fd = c->cancel_fd,
+                .on_message = q->on_message,
+                .userdata = q->userdata,
+        };
+        GrpcStatus status = {};
+        GrpcChannel *channel;
+        const GrpcError *why;
+        uint8_t *frame;
+        int r;
+
+        *ret_why = NULL;
+        *ret_messages = 0;
+        r = etcd_channel(c, q->endpoint, q->deadline, &channel, reterr);
+        if (r < 0)
+                return r;
+        r = pack_frame(q->message, &frame, &call.frame_size);
+        if (r < 0)
+                return r;
+
+        call.frame = frame;
+        r = grpc_call(channel, &call, &status, reterr);
+        explicit_bzero(frame, call.frame_size); /* it may hold the password */
+        free(frame);
+        *ret_messages = status.messages;
+        if (r < 0)
+                etcd_channel_failed(c, q->endpoint);
+        if (r < 0 || status.code == GRPC_OK)
+                return r;
+
+        *ret_why = why = grpc_error_lookup(status.code, status.message);
+        return fail(reterr, why->error, "%s at %s: %s (etcd says, with code %u: %s)", grpc_method_name(q->method),
+                    grpc_channel_endpoint(channel), why->sentence, status.code,
+                    status.message[0] ? status.message : "nothing");
 }

@@ -79,6 +79,7 @@ int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcCha
 /* A call to it failed: the next one searches anew. */
 void etcd_channel_failed(EtcdClient *c, const char *endpoint);
 int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char **reterr) _must_check_;
+void etcd_route_done(EtcdRoute *route);
 void etcd_routes_free(EtcdClient *c);
 
 /* Text of etcd's that we keep: printable ASCII, at most `max` bytes. */

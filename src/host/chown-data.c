@@ -13,7 +13,7 @@
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "disk/data-owner.h"
-#include "disk/data-place.h"
+#include "disk/data-path.h"
 #include "request.h"
 
 #define CHANGES_MAX 1000U

@@ -16,7 +16,7 @@
 #include "vendor/config-yaml.h"
 #include "disk/data-directory.h"
 #include "disk/data-fill.h"
-#include "disk/data-place.h"
+#include "disk/data-path.h"
 #include "method.h"
 #include "places.h"
 

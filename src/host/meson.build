@@ -7,7 +7,7 @@ host_request = declare_dependency(
     dependencies : [basic, bus]))
 executable('dhetcd-host',
   'admin-user.c', 'chown-data.c', 'command.c', 'configure.c', 'data.c', 'describe.c', 'dhetcd-host.c',
-  'edit-config.c', 'enable.c', 'examine.c', 'generate.c', 'manage-unit.c', 'places.c', 'proxy.c', 'run-unit.c',
+  'edit-config.c', 'enable.c', 'examine.c', 'generate.c', 'manage-unit.c', 'method.c', 'places.c', 'proxy.c', 'run-unit.c',
   'script-output.c', 'script.c', 'set-timer.c', 'stage.c', 'stop.c', 'take-snapshot.c', 'try-connect.c', 'undo.c',
   'unit-files.c', 'unpack.c',
   c_args : '-DDHETCD_LIBEXEC_DIR="@0@"'.format(libexec),

@@ -16,7 +16,7 @@
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
-#include "disk/data-place.h"
+#include "disk/data-path.h"
 #include "disk/roots.h"
 #include "method.h"
 #include "request.h"

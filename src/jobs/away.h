@@ -9,6 +9,11 @@
 /* Whether a call failed because of the host: it is off, was installed anew, or is cut off. */
 bool host_is_away(int error);
 
+/* The addresses of those that were left out, as an array that the caller frees. */
+int away_read_list(const Work *w, json_t **ret, char **reterr) _must_check_;
+int away_write_list(const Work *w, const json_t *list, char **reterr) _must_check_;
+bool away_is_listed(Work *w, const json_t *list, const Host *h);
+
 /* The job goes on without it. `why` is for the journal; it may be NULL. */
 int away_leave_out(Work *w, Host *h, const char *why, char **reterr) _must_check_;
 

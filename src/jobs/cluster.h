@@ -66,3 +66,6 @@ int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, c
 
 /* MoveLeader to another voter that is in quorum; nothing where there is none. */
 int cluster_hand_over(Work *w, Host *leader, char **reterr) _must_check_;
+
+/* Returns {"members": […], …} in *ret, which the caller frees. It needs no plan and no quorum. */
+int cluster_status(Work *w, json_t **ret, char **reterr) _must_check_;

@@ -14,6 +14,3 @@
  *   {"error": "…"}                                               where not even the member list could be had
  *   {"cluster": …, "refused": bool, "cause": "…", "nodes": […], "hazards": […], "steps": […], …} */
 json_t *look(const char *request, const char *dir, int cancel_fd);
-
-/* The value of "cluster". */
-int look_at_cluster(Work *w, json_t **ret, char **reterr) _must_check_;

@@ -2,7 +2,7 @@
 # Each kind of job: its steps, and the plan that lists them. May use everything but the programs.
 jobs_needs = [remote, etcd, txn, disk, dependency('threads'), cc.find_library('rt')] # rt: timers, before glibc 2.34
 jobs_lib = static_library('jobs',
-  'alarm.c', 'away.c', 'cluster.c', 'forecast.c', 'look.c', 'plan.c', 'quorum.c', 'revert.c', 'scripts.c',
+  'alarm.c', 'away.c', 'cluster.c', 'cluster-status.c', 'returned-host.c', 'work-etcd.c', 'add/preflight-etcd.c', 'forecast.c', 'look.c', 'plan.c', 'quorum.c', 'revert.c', 'scripts.c',
   'takeover-follow.c', 'takeover.c', 'undo-job.c', 'unlock.c', 'window.c', 'work-ops.c', 'work-tell.c', 'work.c',
   'add/add-learner.c', 'add/backup.c', 'add/data-check.c', 'add/finish.c', 'add/generate-package.c', 'add/learner.c', 'add/lock.c',
   'add/plan-add.c', 'add/preflight-connect.c', 'add/preflight-host.c', 'add/preflight-proxy.c',

@@ -9,6 +9,7 @@
 #include "basic/failpoint.h"
 #include "cluster.h"
 #include "jobs/add/preflight.h"
+#include "scripts.h"
 #include "steps.h"
 #include "undo-job.h"
 
@@ -107,7 +108,7 @@ int work_check_revert(Work *w, bool force, char **reterr) {
         if (r < 0)
                 return r;
         w->revert = REVERT_GOES; /* whoever takes the job over from here on rolls it back as well */
-        return work_tell_plan(w, reterr);
+        return distribute_plan(w, reterr);
 }
 
 #if DHETCD_FAILPOINTS

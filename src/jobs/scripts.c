@@ -22,6 +22,22 @@ int snapshot_host(Work *w, Host *h, char **reterr) {
         return host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, reterr);
 }
 
+static int send_plan(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *plan = NULL;
+        int r = h->asked_lock ? work_portable_plan(w, &plan, reterr) : 0;
+
+        return r < 0 || !plan ? r
+                              : host_lock(h->client, w->job, work_this_host(w)->address,
+                                          json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE),
+                                          CALL_TIMEOUT, reterr);
+}
+
+int distribute_plan(Work *w, char **reterr) {
+        int r = work_save_plan(w, reterr);
+
+        return r < 0 ? r : on_hosts(w, NULL, send_plan, reterr);
+}
+
 bool others_were_asked(const Work *w) {
         const Step *lock = w->kind == JOB_REMOVE   ? &step_remove_lock
                            : w->kind == JOB_REPAIR ? &step_repair_lock

@@ -30,6 +30,9 @@ static inline bool is_new(const Work *w, const Host *h) {
 /* A snapshot of the host before the present step. */
 int snapshot_host(Work *w, Host *h, char **reterr) _must_check_;
 
+/* Saves the plan, and sends it to every host that the job has locked. */
+int distribute_plan(Work *w, char **reterr) _must_check_;
+
 /* Whether a job about other hosts may have asked any of them for its lock. */
 bool others_were_asked(const Work *w);
 

@@ -6,6 +6,7 @@
 #include "takeover.h"
 
 #include "basic/error.h"
+#include "scripts.h"
 #include "basic/failpoint.h"
 #include "cluster.h"
 #include "quorum.h"
@@ -111,7 +112,7 @@ static int take_over_once(Work *w, char **reterr) {
         }
         w->revert = taken.reverted ? REVERT_GOES : REVERT_NONE;
         if (r >= 0)
-                r = work_tell_plan(w, reterr); /* for the next one, should this host be lost too */
+                r = distribute_plan(w, reterr); /* for the next one, should this host be lost too */
         if (r >= 0)
                 r = txn_adopt(w->transaction, taken.reverted, taken.back, why, reterr);
         cluster_note_late(w);

@@ -21,7 +21,7 @@
 static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMember *found;
-        const Host *old = remove_target(w);
+        const Host *old = work_old_member(w);
         int r = cluster_members(w, &members, reterr);
 
         if (r < 0)

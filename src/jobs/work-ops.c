@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What surrounds the steps of a job: snapshots before each, the journal, waiting. */
-
-#include <poll.h>
+/* What surrounds the steps of a job: snapshots before each, and the journal. */
 
 #include "work.h"
 #include "away.h"
@@ -163,39 +161,6 @@ static char *canceled(void *world) {
 
 static char *advice(void *world) {
         return quorum_advice(world);
-}
-
-/* ---- waiting ---- */
-
-/* What cannot be canceled any more must not hold up the shutdown of this host either. */
-static bool gives_way(const Work *w) {
-        return w->cancel_fd < 0 && host_goes_down();
-}
-
-int work_sleep(Work *w, uint64_t usec) {
-        struct pollfd p = { .fd = w->cancel_fd, .events = POLLIN };
-        int r;
-
-        if (gives_way(w))
-                return -ESHUTDOWN;
-        r = poll(&p, w->cancel_fd >= 0 ? 1 : 0, (int) (usec / USEC_PER_MSEC));
-        if (r < 0 && errno != EINTR)
-                return -errno;
-        if (r > 0)
-                return -ECANCELED;
-        return gives_way(w) ? -ESHUTDOWN : 0;
-}
-
-void work_no_cancel(void *world) {
-        Work *w = world;
-
-        if (w->cancel_fd < 0)
-                return;
-        w->cancel_fd = -1;
-        FOREACH_PLANNED (h, w)
-                host_client_set_cancel(h->client, -1);
-        if (w->etcd)
-                etcd_client_set_cancel(w->etcd, -1);
 }
 
 const TxnOps work_ops = {

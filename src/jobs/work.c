@@ -2,18 +2,14 @@
 
 #include "work.h"
 
-#include <fcntl.h>
+#include <poll.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
-#include "basic/untrusted-path.h"
 #include "bus/host-state.h"
 #include "vendor/authorities.h"
-#include "scripts.h"
 #include "steps.h"
-
-#define SECRET_SIZE_MAX 4096U
 
 /* job.json or plan.json. */
 static int read_own(const char *path, json_t **ret, char **reterr) {
@@ -387,22 +383,6 @@ int work_load_plan(Work *w, char **reterr) {
         return 0;
 }
 
-static int tell_host(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *plan = NULL;
-        int r = h->asked_lock ? work_portable_plan(w, &plan, reterr) : 0;
-
-        return r < 0 || !plan ? r
-                              : host_lock(h->client, w->job, work_this_host(w)->address,
-                                          json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE),
-                                          CALL_TIMEOUT, reterr);
-}
-
-int work_tell_plan(Work *w, char **reterr) {
-        int r = work_save_plan(w, reterr);
-
-        return r < 0 ? r : on_hosts(w, NULL, tell_host, reterr);
-}
-
 /* ---- asking ---- */
 
 const Step *work_step(const Work *w, const Step *of_plan, unsigned node) {
@@ -424,6 +404,20 @@ Host *work_this_host(Work *w) {
                 if (h->this_host)
                         return h;
         return NULL;
+}
+
+Host *work_old_member(Work *w) {
+        FOREACH_PLANNED (h, w)
+                if (h->leaves)
+                        return h;
+        return NULL;
+}
+
+bool work_replaces_in_place(Work *w) {
+        FOREACH_NEW (h, w)
+                if (streq(h->address, w->old))
+                        return true;
+        return false;
 }
 
 Host *work_find_member(Work *w, uint64_t member_id) {
@@ -480,8 +474,6 @@ char *work_initial_cluster(const Work *w, const Host *newest) {
         return strv_join(entries, ",");
 }
 
-/* ---- etcd ---- */
-
 char *work_package_path(const Work *w) {
         return format("%s/package.tgz", w->dir);
 }
@@ -490,79 +482,35 @@ char *work_trust_path(const Work *w) {
         return format("%s/trust.pem", w->dir);
 }
 
-int work_trust(Work *w, const char *pem, char **reterr) {
-        _cleanup_free_ char *path = work_trust_path(w);
-        int r;
+/* ---- waiting ---- */
 
-        if (!path)
-                return -ENOMEM;
-        r = path_exists(path);
-        if (r == 0)
-                r = write_file_durable(path, "", 0, 0600, (uid_t) -1, (gid_t) -1);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
-
-        r = authorities_add_file(path, pem, reterr);
-        if (r > 0 && w->etcd)
-                etcd_client_disconnect(w->etcd);
-        return r;
+/* What cannot be canceled any more must not hold up the shutdown of this host either. */
+static bool gives_way(const Work *w) {
+        return w->cancel_fd < 0 && host_goes_down();
 }
 
-static int read_client_file(const char *name, char **ret, char **reterr) {
-        _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, name), *text = NULL, *why = NULL;
+int work_sleep(Work *w, uint64_t usec) {
+        struct pollfd p = { .fd = w->cancel_fd, .events = POLLIN };
         int r;
 
-        if (!path)
-                return -ENOMEM;
-        r = untrusted_path_read(path, SECRET_SIZE_MAX, &text, NULL, &why);
-        if (r < 0)
-                return fail(reterr, r,
-                            "this host has no usable etcd root client: %s. Start the job on a host that has "
-                            "%s, usually a node with an etcd member",
-                            error_text(why, r), DH_ROOT_CLIENT_DIR);
-        text[strcspn(text, "\r\n")] = '\0';
-        if (*text == '\0')
-                return fail(reterr, -EBADMSG, "%s is empty", path);
-        *ret = TAKE_PTR(text);
-        return 0;
+        if (gives_way(w))
+                return -ESHUTDOWN;
+        r = poll(&p, w->cancel_fd >= 0 ? 1 : 0, (int) (usec / USEC_PER_MSEC));
+        if (r < 0 && errno != EINTR)
+                return -errno;
+        if (r > 0)
+                return -ECANCELED;
+        return gives_way(w) ? -ESHUTDOWN : 0;
 }
 
-static void wipe(char **s) {
-        if (*s)
-                explicit_bzero(*s, strlen(*s));
-        free(*s);
-}
+void work_no_cancel(void *world) {
+        Work *w = world;
 
-int work_open_etcd(Work *w, char **reterr) {
-        _cleanup_free_ char *user = NULL, *ca = work_trust_path(w), *found_ca = NULL, *cert = NULL, *key = NULL;
-        _cleanup_(wipe) char *password = NULL;
-        _cleanup_strv_ char **voters = NULL;
-        int r;
-
-        if (!ca)
-                return -ENOMEM;
-        r = read_client_file("user", &user, reterr);
-        if (r >= 0)
-                r = read_client_file("password", &password, reterr);
-        if (r < 0)
-                return r;
-        r = client_credentials_find(DH_ROOT_CLIENT_DIR, &found_ca, &cert, &key, reterr);
-        if (r < 0)
-                return r;
-
-        w->etcd = etcd_client_free(w->etcd);
-        r = etcd_client_new(&(EtcdOptions){ .user = user,
-                                            .password = password,
-                                            .ca_file = ca,
-                                            .cert_file = w->config->etcd_cert_file ?: cert,
-                                            .key_file = w->config->etcd_key_file ?: key,
-                                            .cancel_fd = w->cancel_fd },
-                            &w->etcd, reterr);
-        if (r < 0)
-                return r;
-
-        FOREACH_MEMBER (h, w)
-                if (strv_append(&voters, h->client_url) < 0)
-                        return -ENOMEM;
-        return voters ? etcd_client_set_voters(w->etcd, voters) : 0;
+        if (w->cancel_fd < 0)
+                return;
+        w->cancel_fd = -1;
+        FOREACH_PLANNED (h, w)
+                host_client_set_cancel(h->client, -1);
+        if (w->etcd)
+                etcd_client_set_cancel(w->etcd, -1);
 }

@@ -130,9 +130,6 @@ int work_set_holder(Work *w, char **reterr) _must_check_;
 /* The plan as every host keeps it (host_lock()), so that another one can take the job over. Caller frees. */
 int work_portable_plan(Work *w, json_t **ret, char **reterr) _must_check_;
 
-/* Saves the plan, and tells it to every host that the job has locked. */
-int work_tell_plan(Work *w, char **reterr) _must_check_;
-
 /* That step of the plan, as the job does it for a node (0: for the job); NULL where it does not. */
 const Step *work_step(const Work *w, const Step *of_plan, unsigned node);
 static inline bool work_was_begun(const Work *w, const Step *of_plan, unsigned node) {
@@ -152,6 +149,11 @@ Host *work_this_host(Work *w);
 Host *work_find_member(Work *w, uint64_t member_id);
 size_t work_members(const Work *w); /* voters before the job */
 size_t work_members_after(const Work *w);
+
+/* The member that the job removes. Until it is gone it counts as one, unless it has no vote. */
+Host *work_old_member(Work *w);
+/* Whether a new node has its address: then it has no host of its own any more. */
+bool work_replaces_in_place(Work *w);
 
 /* All of the plan; with the others below, only those that are not lost. */
 #define FOREACH_PLANNED(h, w) for (Host *h = (w)->hosts; h && h < (w)->hosts + (w)->n_hosts; h++)

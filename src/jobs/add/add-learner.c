@@ -85,7 +85,7 @@ static int add_learner_apply(void *world, char **reterr) {
 
         work_progress_of(w, new, &(Progress){}, "%s is learner %" PRIx64, new->address, id);
         new->member_id = id;
-        return work_tell_plan(w, reterr);
+        return distribute_plan(w, reterr);
 }
 
 static int add_learner_prove(void *world, char **reterr) {

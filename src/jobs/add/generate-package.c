@@ -118,7 +118,7 @@ static int generate_apply(void *world, char **reterr) {
 
         r = work_trust(w, package->authorities, reterr);
         if (r > 0) /* whoever takes the job over must trust the new CA as well */
-                r = work_tell_plan(w, reterr);
+                r = distribute_plan(w, reterr);
         return r < 0 ? r : 0;
 }
 

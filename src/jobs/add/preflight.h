@@ -34,6 +34,10 @@ int preflight_endpoints(char ***ret, char **reterr) _must_check_;
 int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) _must_check_;
 /* One member as a host of the plan; refused where it is not as all members must be. */
 int preflight_plan_member(Work *w, const EtcdMember *m, char **reterr) _must_check_;
+/* Returns whether the entry is the member that the job removes. */
+bool preflight_is_old_member(const Work *w, const EtcdMember *m);
+/* Adds that member's host to the plan, whether or not it votes. */
+int preflight_plan_old_member(Work *w, const EtcdMember *m) _must_check_;
 
 /* Everything that one host can be asked before anything is changed. Each failure names the host, the cause and the
  * command that fixes it. */

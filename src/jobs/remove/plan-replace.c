@@ -40,7 +40,7 @@ const Plan plan_replace = { steps, ELEMENTSOF(steps), undo_members };
 static int remove_dead_check(void *world, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         Work *w = world;
-        const Host *old = remove_target(w);
+        const Host *old = work_old_member(w);
         bool runs;
         int r;
 
@@ -50,7 +50,7 @@ static int remove_dead_check(void *world, char **reterr) {
         if (r == -ECANCELED)
                 return r;
         runs = (r >= 0 && s.member_id == old->member_id && s.leader != 0) ||
-               (!remove_is_in_place(w) && quorum_peer_answers(w, old->peer_url));
+               (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
         return runs ? fail(reterr, -EEXIST,
                            "%s was dead, and runs again. Where it is to be replaced all the same: dhetcd replace %s %s",
                            old->address, old->address, w->nodes[0])
@@ -59,12 +59,12 @@ static int remove_dead_check(void *world, char **reterr) {
 
 static int remove_dead_apply(void *world, char **reterr) {
         Work *w = world;
-        Host *old = remove_target(w);
+        Host *old = work_old_member(w);
         int r = remove_check_quorum(w, reterr);
 
         if (r >= 0)
                 r = undo_remove_node(w, old, /* insist= */ true, reterr);
-        return r < 0 || remove_is_in_place(w) ? r : away_leave_out(w, old, NULL, reterr);
+        return r < 0 || work_replaces_in_place(w) ? r : away_leave_out(w, old, NULL, reterr);
 }
 
 const Step step_remove_dead = {
@@ -78,7 +78,7 @@ const Step step_remove_dead = {
 
 char *replace_missing(Work *w) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const Host *old = remove_target(w);
+        const Host *old = work_old_member(w);
 
         if (w->kind != JOB_REPLACE || !work_was_begun(w, &step_remove_dead, 0) ||
             (cluster_members(w, &members, NULL) >= 0 && etcd_members_find_id(members, old->member_id)))

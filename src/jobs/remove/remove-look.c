@@ -12,44 +12,7 @@
 #include "jobs/steps.h"
 #include "remove.h"
 
-Host *remove_target(Work *w) {
-        FOREACH_PLANNED (h, w)
-                if (h->leaves)
-                        return h;
-        return NULL;
-}
-
-bool remove_is_in_place(Work *w) {
-        FOREACH_NEW (h, w)
-                if (streq(h->address, w->old))
-                        return true;
-        return false;
-}
-
 /* ---- the cluster ---- */
-
-bool remove_is_target(const Work *w, const EtcdMember *m) {
-        char found[ADDRESS_MAX];
-        uint16_t port;
-
-        STRV_FOREACH (url, m->peer_urls)
-                if (address_from_url(*url, found, &port) >= 0 && streq(found, w->old))
-                        return true;
-        return false;
-}
-
-int remove_plan_target(Work *w, const EtcdMember *m) {
-        _cleanup_free_ char *endpoint = NULL;
-        bool votes = !m->learner && *m->name;
-        Host *h;
-        int r = etcd_member_endpoint(m, &endpoint);
-
-        if (r >= 0)
-                r = work_add_host(w, w->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
-        if (r >= 0)
-                h->member = votes && endpoint;
-        return r;
-}
 
 static int by_number(const void *a, const void *b) {
         return strverscmp(((const EtcdMember *) a)->name, ((const EtcdMember *) b)->name);
@@ -64,7 +27,7 @@ static int plan_members(Work *w, char **reterr) {
         if (r >= 0)
                 qsort(members->items, members->n, sizeof(*members->items), by_number);
         for (size_t i = 0; r >= 0 && i < members->n; i++) {
-                bool target = remove_is_target(w, members->items + i);
+                bool target = preflight_is_old_member(w, members->items + i);
 
                 if (found && target)
                         return fail(reterr, -ENOTUNIQ,
@@ -72,7 +35,7 @@ static int plan_members(Work *w, char **reterr) {
                                     "member list, etcdctl.sh member remove ID",
                                     w->old);
                 found = found || target;
-                r = target ? remove_plan_target(w, members->items + i)
+                r = target ? preflight_plan_old_member(w, members->items + i)
                            : preflight_plan_member(w, members->items + i, reterr);
         }
         if (r >= 0 && !found)
@@ -83,7 +46,7 @@ static int plan_members(Work *w, char **reterr) {
 }
 
 int remove_check_quorum(Work *w, char **reterr) {
-        const Host *target = remove_target(w);
+        const Host *target = work_old_member(w);
         size_t others = 0, healthy = 0;
 
         FOREACH_PLANNED (h, w) {
@@ -134,7 +97,7 @@ static int ask_host(Work *w, Host *h, char **reterr) {
 }
 
 static int look_at_hosts(Work *w, char **reterr) {
-        Host *target = remove_target(w);
+        Host *target = work_old_member(w);
         int r = on_hosts(w, NULL, ask_host, reterr);
 
         FOREACH_HOST (h, w)

@@ -14,7 +14,7 @@
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */
 static int forget_member(Work *w, char **reterr) {
-        remove_target(w)->member = false;
+        work_old_member(w)->member = false;
         return work_save_plan(w, reterr);
 }
 
@@ -23,7 +23,7 @@ static int remove_member_apply(void *world, char **reterr) {
         int r = remove_check_quorum(w, reterr);
 
         if (r >= 0)
-                r = undo_remove_node(w, remove_target(w), /* insist= */ true, reterr);
+                r = undo_remove_node(w, work_old_member(w), /* insist= */ true, reterr);
         return r < 0 ? r : forget_member(w, reterr);
 }
 
@@ -36,7 +36,7 @@ static int remove_member_happened(void *world, char **reterr) {
         r = cluster_wait_late(w, reterr);
         if (r >= 0)
                 r = cluster_members(w, &members, reterr);
-        if (r < 0 || etcd_members_find_id(members, remove_target(w)->member_id))
+        if (r < 0 || etcd_members_find_id(members, work_old_member(w)->member_id))
                 return r < 0 ? r : 0;
         r = forget_member(w, reterr);
         return r < 0 ? r : 1;
@@ -46,7 +46,7 @@ static int remove_member_happened(void *world, char **reterr) {
 static int remove_member_check(void *world, char **reterr) {
         Work *w = world;
 
-        return w->kind == JOB_REMOVE || remove_target(w)->member ? 1 : skip_step(reterr, "it has left already");
+        return w->kind == JOB_REMOVE || work_old_member(w)->member ? 1 : skip_step(reterr, "it has left already");
 }
 
 const Step step_remove_member = {
@@ -84,7 +84,7 @@ int remove_stop_host(Work *w, Host *h, char **reterr) {
 
 static int remove_stop_apply(void *world, char **reterr) {
         Work *w = world;
-        Host *target = remove_target(w);
+        Host *target = work_old_member(w);
 
         return target->lost ? away_leave_out(w, target, NULL, reterr)
                             : on_hosts(w, is_target, remove_stop_host, reterr);
@@ -93,9 +93,9 @@ static int remove_stop_apply(void *world, char **reterr) {
 static int remove_stop_check(void *world, char **reterr) {
         Work *w = world;
 
-        if (remove_is_in_place(w))
+        if (work_replaces_in_place(w))
                 return skip_step(reterr, "the new node is on its host");
-        return w->kind == JOB_REPLACE && remove_target(w)->lost ? skip_step(reterr, "it is dead") : 1;
+        return w->kind == JOB_REPLACE && work_old_member(w)->lost ? skip_step(reterr, "it is dead") : 1;
 }
 
 const Step step_remove_stop = {
@@ -113,7 +113,7 @@ static int remove_verify_apply(void *world, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r = cluster_members(w, &members, reterr);
 
-        if (r >= 0 && etcd_members_find_id(members, remove_target(w)->member_id))
+        if (r >= 0 && etcd_members_find_id(members, work_old_member(w)->member_id))
                 return fail(reterr, -EUCLEAN, "%s is a member again", w->old);
         return r < 0 ? r : remove_check_quorum(w, reterr);
 }

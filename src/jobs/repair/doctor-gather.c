@@ -6,7 +6,7 @@
 #include "basic/error.h"
 #include "doctor.h"
 #include "vendor/config-yaml.h"
-#include "jobs/look.h"
+#include "jobs/cluster.h"
 
 #define HOSTS_MAX 32U
 
@@ -131,7 +131,7 @@ int doctor_gather(Work *w, json_t **ret, char **reterr) {
         _cleanup_free_ char *why = NULL;
         int r, k;
 
-        k = look_at_cluster(w, &cluster, &why);
+        k = cluster_status(w, &cluster, &why);
         if (k == -ECANCELED || k == -ENOMEM)
                 return fail(reterr, k, "%s", error_text(why, k));
         r = find_hosts(w, cluster, reterr);

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The job's etcd client: which CAs it trusts, and how it logs in. */
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/untrusted-path.h"
+#include "vendor/authorities.h"
+#include "work.h"
+
+#define SECRET_SIZE_MAX 4096U
+
+int work_trust(Work *w, const char *pem, char **reterr) {
+        _cleanup_free_ char *path = work_trust_path(w);
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        r = path_exists(path);
+        if (r == 0)
+                r = write_file_durable(path, "", 0, 0600, (uid_t) -1, (gid_t) -1);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
+
+        r = authorities_add_file(path, pem, reterr);
+        if (r > 0 && w->etcd)
+                etcd_client_disconnect(w->etcd);
+        return r;
+}
+
+static int read_client_file(const char *name, char **ret, char **reterr) {
+        _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, name), *text = NULL, *why = NULL;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        r = untrusted_path_read(path, SECRET_SIZE_MAX, &text, NULL, &why);
+        if (r < 0)
+                return fail(reterr, r,
+                            "this host has no usable etcd root client: %s. Start the job on a host that has "
+                            "%s, usually a node with an etcd member",
+                            error_text(why, r), DH_ROOT_CLIENT_DIR);
+        text[strcspn(text, "\r\n")] = '\0';
+        if (*text == '\0')
+                return fail(reterr, -EBADMSG, "%s is empty", path);
+        *ret = TAKE_PTR(text);
+        return 0;
+}
+
+static void wipe(char **s) {
+        if (*s)
+                explicit_bzero(*s, strlen(*s));
+        free(*s);
+}
+
+int work_open_etcd(Work *w, char **reterr) {
+        _cleanup_free_ char *user = NULL, *ca = work_trust_path(w), *found_ca = NULL, *cert = NULL, *key = NULL;
+        _cleanup_(wipe) char *password = NULL;
+        _cleanup_strv_ char **voters = NULL;
+        int r;
+
+        if (!ca)
+                return -ENOMEM;
+        r = read_client_file("user", &user, reterr);
+        if (r >= 0)
+                r = read_client_file("password", &password, reterr);
+        if (r < 0)
+                return r;
+        r = client_credentials_find(DH_ROOT_CLIENT_DIR, &found_ca, &cert, &key, reterr);
+        if (r < 0)
+                return r;
+
+        w->etcd = etcd_client_free(w->etcd);
+        r = etcd_client_new(&(EtcdOptions){ .user = user,
+                                            .password = password,
+                                            .ca_file = ca,
+                                            .cert_file = w->config->etcd_cert_file ?: cert,
+                                            .key_file = w->config->etcd_key_file ?: key,
+                                            .cancel_fd = w->cancel_fd },
+                            &w->etcd, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_MEMBER (h, w)
+                if (strv_append(&voters, h->client_url) < 0)
+                        return -ENOMEM;
+        return voters ? etcd_client_set_voters(w->etcd, voters) : 0;
+}
