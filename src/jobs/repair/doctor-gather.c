@@ -83,6 +83,8 @@ static json_t *examine_host(Work *w, Host *h) {
 
         r = host_examine(h->client, CALL_TIMEOUT, &facts, &why);
         if (r >= 0) {
+                host_facts_done(&h->facts);
+                host_facts_read(json_incref(facts), &h->facts);
                 k = host_admin_user(h->client, CALL_TIMEOUT, &found, &admin_why);
                 if (k >= 0) {
                         admin = json_pack("{ss sI sI}", "user", found.name, "uid", (json_int_t) found.uid, "gid",
@@ -98,13 +100,12 @@ static json_t *examine_host(Work *w, Host *h) {
 /* Examines them in turn; the list may grow meanwhile by the holders of their locks. */
 static int examine_hosts(Work *w, json_t *hosts) {
         for (size_t i = 0; i < w->n_hosts; i++) {
-                json_t *host = examine_host(w, w->hosts + i), *lock;
+                json_t *host = examine_host(w, w->hosts + i);
                 int r;
 
                 if (json_array_append_new(hosts, host) < 0)
                         return -ENOMEM;
-                lock = json_object_get(json_object_get(host, "facts"), "lock");
-                r = add_host(w, json_get_string(lock, "holder"));
+                r = add_host(w, w->hosts[i].facts.lock.holder);
                 if (r < 0)
                         return r;
         }

@@ -41,8 +41,7 @@ static int plan_hosts(Work *w, const json_t *facts, const json_t *repairs) {
 
         FOREACH_PLANNED (h, w) {
                 const json_t *row = json_find(members, "address", h->address);
-                bool answers = json_is_object(
-                        json_object_get(json_find(json_object_get(facts, "hosts"), "address", h->address), "facts"));
+                bool answers = h->facts.answer;
                 json_t *repair;
                 size_t i;
                 int r;
@@ -77,9 +76,8 @@ static json_t *choose(Work *w, const json_t *findings) {
 }
 
 /* Our own job is open too, and owns nothing yet. */
-static void forget_own_job(const Work *w, const json_t *facts) {
-        const json_t *own = json_find(json_object_get(facts, "hosts"), "address", json_get_string(facts, "own"));
-        json_t *jobs = json_object_get(json_object_get(own, "facts"), "open_jobs");
+static void forget_own_job(Work *w) {
+        json_t *jobs = (json_t *) work_this_host(w)->facts.open_jobs;
 
         for (size_t i = json_array_size(jobs); i > 0; i--)
                 if (streq(json_get_string(json_array_get(jobs, i - 1), "job"), w->job))
@@ -87,10 +85,9 @@ static void forget_own_job(const Work *w, const json_t *facts) {
 }
 
 static int save(Work *w, const json_t *facts, json_t *repairs, char **reterr) {
-        const json_t *own = json_find(json_object_get(facts, "hosts"), "address", json_get_string(facts, "own"));
         int r;
 
-        w->cluster_id = strdup(json_get_string(json_object_get(own, "facts"), "cluster_id") ?: "-");
+        w->cluster_id = strdup(work_this_host(w)->facts.cluster_id ?: "-");
         if (!w->cluster_id)
                 return -ENOMEM;
         r = plan_hosts(w, facts, repairs);
@@ -113,7 +110,7 @@ static int repair_look_apply(void *world, char **reterr) {
                 return fail(reterr, -EHOSTDOWN,
                             "without the cluster's member list nothing can be fixed (%s); see: dhetcd doctor",
                             json_get_string(facts, "cluster_error") ?: "no quorum");
-        forget_own_job(w, facts);
+        forget_own_job(w);
         findings = doctor_examine(facts);
         repairs = findings ? choose(w, findings) : NULL;
         if (!repairs)
