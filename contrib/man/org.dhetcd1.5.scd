@@ -118,7 +118,12 @@ the three methods, and *receive_sender*, to all but the users of *dhetcd*.
 *org.dhetcd1.Host* has the methods of a worker. Each takes a JSON object as a string and answers with another; where it needs
 no more than a job, its ID alone will do. The bus itself refuses them to all but root and the group *dhetcd-ssh*, as whom
 other hosts log in. *Describe*, *Examine*, *Recall*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
-others need *org.dhetcd1.host-manage*. One of them is for root at a terminal, too:
+others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
+*ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Deliver*, *Snapshot*,
+*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *ManageUnit* and *Undo* do
+the steps of the job that has locked this host. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
+
+One of them is for root at a terminal, too:
 
 *Unlock*(_s_ request)
 	Unlocks this host where this job has locked it. Only for a job that has ended for good and whose own host cannot do it any

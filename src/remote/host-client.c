@@ -43,7 +43,7 @@ static int read_strings(const HostClient *h, const char *method, const json_t *l
 
 int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
         json_t *answer = NULL;
-        int r = host_client_call(h, "Describe", json_object(), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Describe), json_object(), timeout, &answer, reterr);
 
         if (r >= 0)
                 host_facts_read(answer, ret);
@@ -51,14 +51,14 @@ int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr
 }
 
 int host_examine(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, "Examine", json_object(), timeout, ret, reterr);
+        return host_client_call(h, HOST_METHOD(Examine), json_object(), timeout, ret, reterr);
 }
 
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         json_int_t uid, gid;
         const char *user;
-        int r = host_client_call(h, "AdminUser", json_object(), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(AdminUser), json_object(), timeout, &answer, reterr);
 
         if (r < 0)
                 return r;
@@ -74,8 +74,8 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
 
 int host_try_connect(HostClient *h, char *const *urls, uint64_t timeout, char ***ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, "TryConnect", json_pack("{so}", "urls", json_from_strv(urls)), timeout, &answer,
-                                 reterr);
+        int r = host_client_call(h, HOST_METHOD(TryConnect), json_pack("{so}", "urls", json_from_strv(urls)), timeout,
+                                 &answer, reterr);
 
         if (r >= 0)
                 r = read_strings(h, "TryConnect", json_object_get(answer, "results"), strv_length(urls), ret, reterr);
@@ -84,7 +84,7 @@ int host_try_connect(HostClient *h, char *const *urls, uint64_t timeout, char **
 
 int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, "Compare", request(job, step), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Compare), request(job, step), timeout, &answer, reterr);
 
         return r < 0 ? r
                      : read_strings(h, "Compare", json_object_get(answer, "differences"), DIFFERENCES_MAX, ret, reterr);
@@ -92,7 +92,7 @@ int host_compare(HostClient *h, const char *job, const char *step, uint64_t time
 
 int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, "Changes", request(job, step), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Changes), request(job, step), timeout, &answer, reterr);
 
         if (r < 0)
                 return r;
@@ -103,8 +103,9 @@ int host_changes(HostClient *h, const char *job, const char *step, uint64_t time
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
                        char ***ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, "ScriptOutput", json_pack("{ss ss ss}", "job", job, "step", step, "script", script),
-                                 timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(ScriptOutput),
+                                 json_pack("{ss ss ss}", "job", job, "step", step, "script", script), timeout, &answer,
+                                 reterr);
 
         return r < 0 ? r
                      : read_strings(h, "ScriptOutput", json_object_get(answer, "lines"), OUTPUT_LINES_MAX, ret, reterr);
@@ -120,21 +121,21 @@ int host_lock(HostClient *h, const char *job, const char *holder, json_t *option
                 json_decref(request);
                 return -ENOMEM;
         }
-        return host_client_call(h, "Lock", request, timeout, NULL, reterr);
+        return host_client_call(h, HOST_METHOD(Lock), request, timeout, NULL, reterr);
 }
 
 int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) {
-        return host_client_call(h, "Unlock", json_pack("{ss ss}", "job", job, "outcome", outcome), timeout, NULL,
-                                reterr);
+        return host_client_call(h, HOST_METHOD(Unlock), json_pack("{ss ss}", "job", job, "outcome", outcome), timeout,
+                                NULL, reterr);
 }
 
 int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, "Recall", request(job, NULL), timeout, ret, reterr);
+        return host_client_call(h, HOST_METHOD(Recall), request(job, NULL), timeout, ret, reterr);
 }
 
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *holder, uint64_t timeout,
                    json_t **ret, char **reterr) {
-        return host_client_call(h, "TakeLock",
+        return host_client_call(h, HOST_METHOD(TakeLock),
                                 json_pack("{ss so ss}", "job", job, "from", json_from_strv(from), "holder", holder),
                                 timeout, ret, reterr);
 }
@@ -143,7 +144,7 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
                  char **reterr) {
         _cleanup_free_ char *text = base64_encode(data, size);
 
-        return text ? host_client_call(h, "Deliver",
+        return text ? host_client_call(h, HOST_METHOD(Deliver),
                                        json_pack("{ss ss ss}", "job", job, "package", text, "digest", digest), timeout,
                                        NULL, reterr)
                     : -ENOMEM;
@@ -155,7 +156,7 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
                   char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         const char *digest;
-        int r = host_client_call(h, "Snapshot", request(job, step), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Snapshot), request(job, step), timeout, &answer, reterr);
 
         if (r < 0)
                 return r;
@@ -180,12 +181,12 @@ int host_change(HostClient *h, const char *method, const char *job, const char *
 
 int host_manage_unit(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
                      char **reterr) {
-        return host_change(h, "ManageUnit", job, step, json_pack("{ss}", "verb", verb), timeout, reterr);
+        return host_change(h, HOST_METHOD(ManageUnit), job, step, json_pack("{ss}", "verb", verb), timeout, reterr);
 }
 
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, "Undo",
+        int r = host_client_call(h, HOST_METHOD(Undo),
                                  json_pack("{ss ss sI}", "job", job, "step", "undo", "timeout", (json_int_t) timeout),
                                  timeout + PROCESS_GRACE, &answer, reterr);
 

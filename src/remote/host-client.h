@@ -20,6 +20,7 @@
 
 #include "basic/digest.h"
 #include "bus/host-facts.h"
+#include "host-methods.h"
 
 /* How long a host, or its etcd, that was there and does not answer is waited for. */
 #define HOST_AWAY_SECONDS 15U

@@ -2,7 +2,8 @@
 #pragma once
 
 /* Every method of org.dhetcd1.Host, declared once: NAME(s request) → (s answer), two JSON objects, which host-client.h
- * describes. X(name, function, flags). */
+ * describes. X(name, function, flags). The server's tables, the client's names, the bus policy (polkit/meson.build) and
+ * the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {
         METHOD_LOOKS = 1 << 0,    /* for who may look (org.dhetcd1.inspect); all others need org.dhetcd1.host-manage */
@@ -10,6 +11,7 @@ typedef enum MethodFlags {
         METHOD_CHANGES = 1 << 2,  /* changes the host, as a unit of its own; refused once the job is undone here */
         METHOD_REPLAYED = 1 << 3, /* what was done is not done again when the same is asked for */
         METHOD_ADMIN = 1 << 4,    /* asks who DH_ADMIN_USER is first */
+        METHOD_LOCAL = 1 << 5,    /* the bus refuses it to the user that other hosts log in as */
 } MethodFlags;
 
 /* What dhetcdd keeps of a job, and does itself, at once: src/dhetcdd. */
@@ -30,7 +32,7 @@ typedef enum MethodFlags {
         X(ScriptOutput, script_output, 0)                                                                              \
         X(AdminUser, admin_user, METHOD_ADMIN)                                                                         \
         X(TryConnect, try_connect, 0)                                                                                  \
-        X(SetTimer, set_timer, 0)                                                                                      \
+        X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
         X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                            \
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
@@ -41,3 +43,9 @@ typedef enum MethodFlags {
         X(OwnDataDirectory, own_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                          \
         X(ManageUnit, manage_unit, METHOD_DOES | METHOD_REPLAYED)                                                      \
         X(Undo, undo, METHOD_DOES)
+
+/* The name of a method, for a call. One that is not declared above does not compile. */
+#define HOST_METHOD(name) ((void) HOST_METHOD_##name, #name)
+#define DECLARE(name, function, flags) HOST_METHOD_##name,
+enum { HOST_RECORD_METHODS(DECLARE) HOST_PROCESS_METHODS(DECLARE) };
+#undef DECLARE

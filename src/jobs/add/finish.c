@@ -38,7 +38,7 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) {
         if (h->this_host && job_traits(w->kind)->adds &&
             json_object_set_new(options, "made", json_string(step_generate.name)) < 0)
                 return -ENOMEM;
-        return host_change(h->client, "Configure", w->job, check ? step_unpack.name : step_finish.name,
+        return host_change(h->client, HOST_METHOD(Configure), w->job, check ? step_unpack.name : step_finish.name,
                            TAKE_PTR(options), CALL_TIMEOUT, reterr);
 }
 

@@ -87,7 +87,7 @@ static int generate(Work *w, char **reterr) {
         int r = present_authorities(w, &authorities, reterr);
 
         return r < 0 ? r
-                     : host_change(work_this_host(w)->client, "Generate", w->job, step_generate.name,
+                     : host_change(work_this_host(w)->client, HOST_METHOD(Generate), w->job, step_generate.name,
                                    json_pack("{so ss ss}", "servers", json_from_strv(servers), "cluster_id",
                                              w->cluster_id, "authorities", authorities),
                                    w->config->step_timeout_usec, reterr);

@@ -10,7 +10,7 @@
 static int start_apply(void *world, char **reterr) {
         Work *w = world;
 
-        return host_change(work_node(w)->client, "Enable", w->job, w->step->name, json_object(),
+        return host_change(work_node(w)->client, HOST_METHOD(Enable), w->job, w->step->name, json_object(),
                            w->config->step_timeout_usec, reterr);
 }
 

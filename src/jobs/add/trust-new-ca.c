@@ -47,7 +47,7 @@ static int trust(Work *w, Host *h, char **reterr) {
         int r = read_authorities(w, &authorities, reterr);
 
         return r < 0 ? r
-                     : host_change(h->client, "Configure", w->job, step_trust_new_ca.name,
+                     : host_change(h->client, HOST_METHOD(Configure), w->job, step_trust_new_ca.name,
                                    json_pack("{ss}", "trust", authorities), CALL_TIMEOUT, reterr);
 }
 

@@ -56,14 +56,14 @@ static json_t *values_for_new(Work *w, const Host *h) {
 static int unpack(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h));
 
-        return host_change(h->client, "Unpack", w->job, step_unpack.name,
+        return host_change(h->client, HOST_METHOD(Unpack), w->job, step_unpack.name,
                            json_pack("{ss* so}", "number", number, "values", values_for_new(w, h)),
                            w->config->step_timeout_usec, reterr);
 }
 
 /* etcd joins only with an empty data directory. */
 static int prepare_data(Work *w, Host *h, char **reterr) {
-        return host_change(h->client, "PrepareDataDirectory", w->job, step_unpack.name,
+        return host_change(h->client, HOST_METHOD(PrepareDataDirectory), w->job, step_unpack.name,
                            json_pack("{sb}", "move_aside", (int) w->move_data_aside), CALL_TIMEOUT, reterr);
 }
 

@@ -74,7 +74,7 @@ int remove_stop_host(Work *w, Host *h, char **reterr) {
                 r = host_manage_unit(h->client, w->job, step, "disable", CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
-        r = host_change(h->client, "PrepareDataDirectory", w->job, step, json_pack("{sb}", "move_aside", 1),
+        r = host_change(h->client, HOST_METHOD(PrepareDataDirectory), w->job, step, json_pack("{sb}", "move_aside", 1),
                         CALL_TIMEOUT, &why);
         if (r < 0)
                 work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: etcd's data were not moved aside: %s", h->address,

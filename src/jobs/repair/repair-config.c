@@ -29,7 +29,7 @@ static int repair_config_apply(void *world, char **reterr) {
                 int r = !options ? -ENOMEM
                         : json_object_size(json_object_get(options, "values")) == 0
                                 ? 0
-                                : host_change(h->client, "Configure", w->job, step_repair_config.name,
+                                : host_change(h->client, HOST_METHOD(Configure), w->job, step_repair_config.name,
                                               TAKE_PTR(options), CALL_TIMEOUT, reterr);
 
                 if (r < 0)

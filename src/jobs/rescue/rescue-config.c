@@ -17,7 +17,7 @@ static int rescue_config_apply(void *world, char **reterr) {
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
 
-        return host_change(own->client, "Configure", w->job, step_rescue_config.name,
+        return host_change(own->client, HOST_METHOD(Configure), w->job, step_rescue_config.name,
                            json_pack("{s{ss ss*}}", "values", "initial-cluster", cluster, "force-new-cluster",
                                      forces(w) ? "true" : NULL),
                            CALL_TIMEOUT, reterr);

@@ -25,14 +25,14 @@ static int fill(Work *w, Host *own, char **reterr) {
                 work_progress(w, "restoring %s", s.path);
         else
                 work_progress(w, "copying the data directory");
-        return host_change(own->client, "FillDataDirectory", w->job, step_rescue_data.name,
+        return host_change(own->client, HOST_METHOD(FillDataDirectory), w->job, step_rescue_data.name,
                            json_pack("{ss*}", "snapshot", s.job), FILL_TIMEOUT, reterr);
 }
 
 static int rescue_data_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
-        int r = host_change(own->client, "PrepareDataDirectory", w->job, step_rescue_data.name,
+        int r = host_change(own->client, HOST_METHOD(PrepareDataDirectory), w->job, step_rescue_data.name,
                             json_pack("{sb}", "move_aside", 1), CALL_TIMEOUT, reterr);
 
         return r < 0 ? r : fill(w, own, reterr);

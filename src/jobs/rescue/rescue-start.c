@@ -34,8 +34,8 @@ int rescue_stop_forcing(Work *w, const char *step, char **reterr) {
 
         if (r < 0 || (facts.has_config && !facts.config.force_new_cluster))
                 return r;
-        return host_change(own, "Configure", w->job, step, json_pack("{s{sn}}", "values", "force-new-cluster"),
-                           CALL_TIMEOUT, reterr);
+        return host_change(own, HOST_METHOD(Configure), w->job, step,
+                           json_pack("{s{sn}}", "values", "force-new-cluster"), CALL_TIMEOUT, reterr);
 }
 
 /* Enabled last: no boot starts it with force-new-cluster, with which etcd drops, once more after a crash, what its log
