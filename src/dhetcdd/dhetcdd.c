@@ -15,7 +15,7 @@
 #include "bus/names.h"
 #include "dhetcdd/host/host.h"
 #include "job.h"
-#include "manager.h"
+#include "dhetcdd/manager/manager.h"
 
 typedef struct Daemon {
         sd_event *event;

@@ -8,7 +8,6 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "job-steps.h"
-#include "manager-internal.h"
 
 #define CHANGES_SIZE_MAX (8U * 1024U * 1024U)
 

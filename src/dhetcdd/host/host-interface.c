@@ -5,6 +5,8 @@
 #include "bus/vtable.h"
 #include "host-operation.h"
 
+#define OPERATIONS_MAX 128U
+
 #define BY_US(name, function, flags) { #name, host_do_##function, flags },
 #define BY_PROCESS(name, function, flags) { #name, NULL, flags },
 static const HostMethod methods[] = { HOST_RECORD_METHODS(BY_US) HOST_PROCESS_METHODS(BY_PROCESS) };
@@ -50,6 +52,63 @@ void host_failpoints(FILE *out) {
         }
 }
 #endif
+
+static HostOperation *find_running(const HostOperation *op) {
+        for (HostOperation *i = op->host->operations; i; i = i->next)
+                if (i != op && i->method == op->method && streq(i->digest, op->digest))
+                        return i;
+        return NULL;
+}
+
+static unsigned count_operations(const HostService *h) {
+        unsigned n = 0;
+
+        for (const HostOperation *i = h->operations; i; i = i->next)
+                n++;
+        return n;
+}
+
+/* The lock comes first: a worker whose job was taken over is not told what the new one's call has come to. 1: there is
+ * nothing to do. */
+static int check_lock(HostOperation *op) {
+        int r = op->method->flags & METHOD_LOCKED ? host_lock_check(op) : 0;
+
+        if (streq(op->method->name, "Undo") && (r == -ENOLCK || (r == -EBUSY && !host_lock_was_taken(op)))) {
+                op->error_name = NULL; /* the job has ended here, or never begun */
+                op->answer = json_pack("{sb}", "changed", 0);
+                return op->answer ? 1 : -ENOMEM;
+        }
+        return r < 0 ? r : 0;
+}
+
+/* Takes the operation over and answers the message, now or later. */
+static void host_operation_start(HostOperation *op, sd_bus_message *m) {
+        HostOperation *running;
+        int r;
+
+        op->callers[op->n_callers++] = sd_bus_message_ref(m);
+        op->next = op->host->operations;
+        op->host->operations = op;
+        HOST_FAILPOINT(op, "begin");
+
+        r = check_lock(op);
+        running = r == 0 ? find_running(op) : NULL;
+        if (running && running->n_callers < CALLERS_MAX) {
+                running->callers[running->n_callers++] = sd_bus_message_ref(m);
+                host_operation_unlink(op);
+                host_operation_free(op);
+                return;
+        }
+        if (r == 0 && (running || count_operations(op->host) > OPERATIONS_MAX))
+                r = fail(&op->why, -EBUSY, "too many callers wait for an answer");
+        if (r == 0 && op->method->run) {
+                r = op->method->run(op);
+                r = r < 0 ? r : 1;
+        } else if (r == 0)
+                r = host_process_start(op);
+        if (r != 0)
+                host_operation_end(op, r);
+}
 
 /* Runs again after polkit's answer. The rights come first: no argument is read for who may not call the method. */
 static int on_method(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {

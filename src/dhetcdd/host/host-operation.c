@@ -2,7 +2,9 @@
 
 #include "host-operation.h"
 
+#include <signal.h>
 #include <stdarg.h>
+#include <sys/wait.h>
 
 #include "basic/fs.h"
 #include "disk/own-address.h"
@@ -10,7 +12,6 @@
 #define REQUEST_SIZE_MAX (1024U * 1024U)
 #define DELIVERY_SIZE_MAX (32U * 1024U * 1024U) /* a package, as text */
 #define TIMEOUT_MAX (6 * 3600 * USEC_PER_SEC)
-#define OPERATIONS_MAX 128U
 #define STEP_SIZE_MAX 32U
 
 char *host_job_dir(const char *job) {
@@ -89,6 +90,16 @@ static int tell_admin(HostOperation *op) {
 
 /* ---- life ---- */
 
+static void host_process_done(HostProcess *p) {
+        sd_event_source_unref(p->exit);
+        sd_event_source_unref(p->timer);
+        closep(&p->output);
+        if (p->pid > 0) {
+                (void) kill(p->pid, SIGKILL);
+                (void) waitpid(p->pid, NULL, 0);
+        }
+}
+
 HostOperation *host_operation_free(HostOperation *op) {
         if (!op)
                 return NULL;
@@ -119,68 +130,12 @@ int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message 
         return 0;
 }
 
-static void unlink_operation(HostOperation *op) {
+void host_operation_unlink(HostOperation *op) {
         for (HostOperation **i = &op->host->operations; *i; i = &(*i)->next)
                 if (*i == op) {
                         *i = op->next;
                         return;
                 }
-}
-
-static HostOperation *find_running(const HostOperation *op) {
-        for (HostOperation *i = op->host->operations; i; i = i->next)
-                if (i != op && i->method == op->method && streq(i->digest, op->digest))
-                        return i;
-        return NULL;
-}
-
-static unsigned count_operations(const HostService *h) {
-        unsigned n = 0;
-
-        for (const HostOperation *i = h->operations; i; i = i->next)
-                n++;
-        return n;
-}
-
-/* The lock comes first: a worker whose job was taken over is not told what the new one's call has come to. 1: there is
- * nothing to do. */
-static int check_lock(HostOperation *op) {
-        int r = op->method->flags & METHOD_LOCKED ? host_lock_check(op) : 0;
-
-        if (streq(op->method->name, "Undo") && (r == -ENOLCK || (r == -EBUSY && !host_lock_was_taken(op)))) {
-                op->error_name = NULL; /* the job has ended here, or never begun */
-                op->answer = json_pack("{sb}", "changed", 0);
-                return op->answer ? 1 : -ENOMEM;
-        }
-        return r < 0 ? r : 0;
-}
-
-void host_operation_start(HostOperation *op, sd_bus_message *m) {
-        HostOperation *running;
-        int r;
-
-        op->callers[op->n_callers++] = sd_bus_message_ref(m);
-        op->next = op->host->operations;
-        op->host->operations = op;
-        HOST_FAILPOINT(op, "begin");
-
-        r = check_lock(op);
-        running = r == 0 ? find_running(op) : NULL;
-        if (running && running->n_callers < CALLERS_MAX) {
-                running->callers[running->n_callers++] = sd_bus_message_ref(m);
-                unlink_operation(op);
-                host_operation_free(op);
-                return;
-        }
-        if (r == 0 && (running || count_operations(op->host) > OPERATIONS_MAX))
-                r = fail(&op->why, -EBUSY, "too many callers wait for an answer");
-        if (r == 0 && op->method->run) {
-                r = op->method->run(op);
-                r = r < 0 ? r : 1;
-        } else if (r == 0)
-                r = host_process_start(op);
-        if (r != 0)
-                host_operation_end(op, r);
 }
 
 /* ---- answers ---- */
@@ -215,7 +170,7 @@ static void answer_all(HostOperation *op, int r) {
 }
 
 void host_operation_end(HostOperation *op, int r) {
-        unlink_operation(op);
+        host_operation_unlink(op);
         /* On the job's own host its worker tells it. */
         if (r < 0 && (op->method->flags & METHOD_CHANGES) && !(op->by && address_is_local(op->by) > 0))
                 host_operation_event(op, EVENT_WARNING, LOG_WARNING, NULL, "%s failed: %s", op->method->name,

@@ -74,15 +74,14 @@ int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message 
 HostOperation *host_operation_free(HostOperation *op);
 DEFINE_CLEANUP(HostOperation *, host_operation_free)
 
-/* Takes the operation over and answers the message, now or later. */
-void host_operation_start(HostOperation *op, sd_bus_message *m);
+/* Removes the operation from its host's list. */
+void host_operation_unlink(HostOperation *op);
 
 /* Answers everybody who waits, and frees the operation. r < 0: it failed, op->why says why. */
 void host_operation_end(HostOperation *op, int r);
 
 /* host-process.c: "dhetcd-host METHOD", whose end is host_operation_end(). */
 int host_process_start(HostOperation *op) _must_check_;
-void host_process_done(HostProcess *p);
 
 /* ---- for the methods ---- */
 

@@ -14,16 +14,6 @@
 
 #define GRACE (90 * USEC_PER_SEC) /* the child has deadlines of its own, and must never need this */
 
-void host_process_done(HostProcess *p) {
-        sd_event_source_unref(p->exit);
-        sd_event_source_unref(p->timer);
-        closep(&p->output);
-        if (p->pid > 0) {
-                (void) kill(p->pid, SIGKILL);
-                (void) waitpid(p->pid, NULL, 0);
-        }
-}
-
 static int read_answer(HostOperation *op) {
         _cleanup_json_ json_t *result = NULL;
         int r = method_read_fd(op->process.output, &result, &op->why);

@@ -7,54 +7,9 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "bus/vtable.h"
-#include "job-view.h"
+#include "dhetcdd/job-view.h"
 #include "manager-internal.h"
-#include "other-jobs.h"
-
-int manager_set_error(sd_bus_error *error, int r, const char *text) {
-        const char *name = r == -EINVAL                  ? DHETCD_ERROR_REFUSED
-                           : r == -EBUSY || r == -EXFULL ? DHETCD_ERROR_BUSY
-                           : r == -ENOENT                ? DHETCD_ERROR_NO_SUCH_JOB
-                                                         : DHETCD_ERROR_FAILED;
-
-        if (!text)
-                return sd_bus_error_set_errno(error, r);
-        return sd_bus_error_set(error, name, text);
-}
-
-int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *const *nodes, const char *const *details,
-                sd_bus_message_handler_t self, sd_bus_error *error) {
-        _cleanup_free_ char *all = strv_join(nodes, " ");
-        const char *with_nodes[16] = { "nodes", all };
-        int r;
-
-        for (size_t i = 0; details && details[i] && i + 3 < ELEMENTSOF(with_nodes); i++)
-                with_nodes[i + 2] = details[i];
-        if (!all)
-                return -ENOMEM;
-        r = polkit_check(m->polkit, message, action, with_nodes, self, m, error);
-        return r > 0 ? 0 : r == 0 ? 1 : r;
-}
-
-void manager_emit_job_changed(Manager *m, const Job *j) {
-        (void) sd_bus_emit_signal(m->bus, DHETCD_PATH, DHETCD_MANAGER, "JobChanged", "sss", j->id,
-                                  job_state_to_string(j->state), j->text);
-}
-
-void manager_emit_running_job(Manager *m) {
-        (void) sd_bus_emit_properties_changed(m->bus, DHETCD_PATH, DHETCD_MANAGER, "RunningJob", NULL);
-}
-
-int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error) {
-        const Job *holder = manager_running_job(m) ?: job_queue_next(&m->queue);
-        _cleanup_free_ char *what = holder ? job_phrase(job_traits(holder->kind)->doing, holder->nodes) : NULL;
-
-        if (!holder)
-                return 0;
-        return sd_bus_error_setf(error, DHETCD_ERROR_BUSY, "Job %s (%s) is %s; wait for its end (dhetcd watch %s)%s",
-                                 holder->id, what ?: "another one", job_state_to_string(holder->state), holder->id,
-                                 advice);
-}
+#include "dhetcdd/other-jobs.h"
 
 static int reply_json(sd_bus_message *message, const json_t *v) {
         _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;

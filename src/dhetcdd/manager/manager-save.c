@@ -5,10 +5,20 @@
  * was never begun stands nowhere else: it is written again until it is on disk. */
 
 #include "basic/error.h"
+#include "bus/names.h"
 #include "manager-internal.h"
-#include "metrics.h"
+#include "dhetcdd/metrics.h"
 
 #define AGAIN_USEC (2 * USEC_PER_SEC)
+
+void manager_emit_job_changed(Manager *m, const Job *j) {
+        (void) sd_bus_emit_signal(m->bus, DHETCD_PATH, DHETCD_MANAGER, "JobChanged", "sss", j->id,
+                                  job_state_to_string(j->state), j->text);
+}
+
+static void emit_running_job(Manager *m) {
+        (void) sd_bus_emit_properties_changed(m->bus, DHETCD_PATH, DHETCD_MANAGER, "RunningJob", NULL);
+}
 
 /* For a collector of metrics: it is no reason to fail. */
 static void tell_collector(const Manager *m) {
@@ -61,7 +71,7 @@ void manager_set_job(Manager *m, Job *j, JobState state, const char *text) {
         save(m, j);
         manager_tell_job(m, j);
         if (moved)
-                manager_emit_running_job(m);
+                emit_running_job(m);
 }
 
 void manager_show_job(Manager *m, Job *j, const char *text) {

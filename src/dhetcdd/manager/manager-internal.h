@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What the parts of the manager share:
+/* What the parts of the manager share. Each calls only those listed below it:
  *
- *   manager.c          the object, the queue's turns, how a job begins and ends
- *   manager-save.c     what becomes of a job, on disk and for whoever watches
+ *   manager.c          the object, the queue's turns, the outcome of a run
  *   manager-bus.c      org.dhetcd1.Manager
  *   manager-look.c     Look, Plan and Examine
- *   manager-request.c  what a job may be asked for with
- *   manager-gather.c   what several units of one systemctl command ask for
- *   manager-rescue.c   which stuck job a rescue may end
  *   manager-takeover.c TakeOver
- *   manager-schedule.c Schedule, Unschedule, and what the timers ask for
+ *   manager-schedule.c Schedule, Unschedule, and what the timers request
+ *   manager-gather.c   what several units of one systemctl command request
+ *   manager-rescue.c   which stuck job a rescue may end
+ *   manager-request.c  reading, authorizing and refusing a request
+ *   manager-job.c      adding, canceling, recovering, rolling back and ending a job
  *   manager-run.c      a job's unit, from its start until it is gone
- *   manager-unit.c     the properties of that unit */
+ *   manager-save.c     what becomes of a job, on disk and for whoever watches
+ *   manager-unit.c     the properties of a worker's unit */
 
 #include <stdint.h>
 
@@ -21,7 +22,7 @@
 #include "basic/event.h"
 #include "basic/string-util.h"
 #include "bus/polkit.h"
-#include "job-queue.h"
+#include "dhetcdd/job-queue.h"
 #include "manager.h"
 
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
@@ -50,7 +51,7 @@ static inline bool manager_has_bus(const Manager *m) {
         return sd_bus_is_open(m->bus) > 0;
 }
 
-/* manager.c */
+/* manager-job.c */
 void manager_kick(Manager *m); /* runs the queue in the next turn of the loop */
 void manager_end_job(Manager *m, Job *j, JobState state, const char *text);
 int manager_add_job(Manager *m, Job *j, char **reterr); /* takes the job over on success */
@@ -61,26 +62,15 @@ void manager_recover_job(Manager *m, Job *j, bool retry, const char *without);
 void manager_follow_jobs(Manager *m);
 int manager_revert_job(Manager *m, Job *j, const char *why); /* one that has succeeded */
 Job *manager_running_job(const Manager *m);                  /* NULL where none */
-void manager_run_ended(Manager *m, Job *j, TxnState state, const char *reason);
 
 /* manager-save.c */
 void manager_set_job(Manager *m, Job *j, JobState state, const char *text);
 void manager_tell_job(Manager *m, const Job *j);             /* whoever watches */
 void manager_show_job(Manager *m, Job *j, const char *text); /* what its worker does; in memory alone */
+void manager_emit_job_changed(Manager *m, const Job *j);
 
 /* manager-bus.c */
 int manager_bus_register(Manager *m);
-void manager_emit_job_changed(Manager *m, const Job *j);
-void manager_emit_running_job(Manager *m);
-
-/* Refuses with Busy where a job runs or waits; `advice` ends the sentence. */
-int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error);
-int manager_set_error(sd_bus_error *error, int r, const char *text); /* text may be NULL */
-
-/* Whether the sender may do that with these nodes; `details` (may be NULL) are more of what a rule of polkit may decide
- * by. 0: allowed. 1: asked; to be returned, `self` is called again. */
-int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *const *nodes, const char *const *details,
-                sd_bus_message_handler_t self, sd_bus_error *error) _must_check_;
 
 /* manager-schedule.c */
 int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error);
@@ -111,6 +101,15 @@ int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error 
 /* Sets "deadline" of the options from their "until" or "window", and waits no longer than it. */
 int job_request_window(json_t *options, char **reterr);
 
+/* Refuses with Busy where a job runs or waits; `advice` ends the sentence. */
+int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error);
+int manager_set_error(sd_bus_error *error, int r, const char *text); /* text may be NULL */
+
+/* Whether the sender may do that with these nodes; `details` (may be NULL) are more of what a rule of polkit may decide
+ * by. 0: allowed. 1: asked; to be returned, `self` is called again. */
+int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *const *nodes, const char *const *details,
+                sd_bus_message_handler_t self, sd_bus_error *error) _must_check_;
+
 /* manager-gather.c */
 void manager_gather_begin(Manager *m, Job *j); /* j was just queued, and is not begun for a moment */
 /* 1: its nodes are part of *ret now. 0: it is for a job of its own. */
@@ -125,7 +124,8 @@ void looks_free(Look *first);
 int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_error *error);
 
 /* manager-run.c */
-int job_run_begin(Manager *m, Job *j);
+typedef void JobRunEnded(Manager *m, Job *j, TxnState state, const char *reason); /* the run is already freed */
+int job_run_begin(Manager *m, Job *j, JobRunEnded *ended);
 Job *job_run_job(const JobRun *t);
 void job_run_cancel(JobRun *t);
 JobRun *job_run_free(JobRun *t);

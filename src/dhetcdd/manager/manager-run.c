@@ -22,6 +22,7 @@
 struct JobRun {
         Manager *manager; /* weak */
         Job *job;         /* weak */
+        JobRunEnded *ended;
         char *unit;
         const char *verb; /* of the unit started last, as dhetcd-worker takes it; NULL: found running */
         char *error;      /* why the unit could not be started */
@@ -61,12 +62,13 @@ static void remove_unfinished_of(const JobRun *t) {
 /* Frees `t`: the job is over, as far as this daemon can take it. */
 static void finish(JobRun *t, TxnState state, const char *reason) {
         _cleanup_free_ char *copy = copy_or_null(reason);
+        JobRunEnded *ended = t->ended;
         Manager *m = t->manager;
         Job *j = t->job;
 
         remove_unfinished_of(t);
         m->run = job_run_free(t);
-        manager_run_ended(m, j, state, copy);
+        ended(m, j, state, copy);
 }
 
 /* Of systemd; a failure to let it forget the unit means that it has already done so. */
@@ -217,13 +219,13 @@ static int match(JobRun *t) {
                                          NULL, t);
 }
 
-int job_run_begin(Manager *m, Job *j) {
+int job_run_begin(Manager *m, Job *j, JobRunEnded *ended) {
         _cleanup_(job_run_freep) JobRun *t = calloc(1, sizeof(JobRun));
         int r;
 
         if (!t)
                 return -ENOMEM;
-        *t = (JobRun){ .manager = m, .job = j, .unit = job_unit_name(j) };
+        *t = (JobRun){ .manager = m, .job = j, .ended = ended, .unit = job_unit_name(j) };
         if (!t->unit)
                 return -ENOMEM;
         r = match(t); /* before anything is asked: no change can be missed */
