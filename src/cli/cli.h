@@ -83,7 +83,6 @@ int verb_grow(int argc, char **argv);
 int verb_remove(int argc, char **argv);
 int verb_replace(int argc, char **argv);
 int verb_backup(int argc, char **argv);
-int verb_complete(int argc, char **argv);
 
 /* client.c: org.dhetcd1.Manager of this host. A failure has been said on standard error and is an exit code. */
 int client_open(sd_bus **ret);
@@ -108,7 +107,6 @@ void request_set(const char *name, json_t *value);
  * microseconds; 0: not said. */
 int client_append_request(sd_bus_message *call, char **nodes, uint64_t window);
 int client_error(const sd_bus_error *error); /* says it, and returns the exit code for it */
-int client_fail(int error);                  /* the same for an errno */
 
 /* password-agent.c: asks for passwords on the terminal, where there is one and it is needed. */
 void password_agent_open(void);
@@ -135,3 +133,6 @@ int confirm(const char *what);
 /* Prints text from elsewhere without its control characters; a unified diff of it with colours. */
 void print_clean(FILE *f, const char *text);
 void print_diff(const char *diff);
+/* Text between tags or in a quoted attribute; control characters become spaces. */
+void html_escape(FILE *f, const char *text);
+int client_fail(int error); /* reports an errno, and returns the exit code for it */

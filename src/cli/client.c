@@ -6,11 +6,6 @@
 
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */
 
-int client_fail(int error) {
-        fprintf(stderr, "dhetcd: %s\n", strerror(error < 0 ? -error : error));
-        return EXIT_FAILED;
-}
-
 /* What the bus itself says where the daemon could say nothing, as what to do about it. */
 static const struct {
         const char *name, *text;

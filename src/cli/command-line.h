@@ -14,8 +14,12 @@ typedef struct Typed {
         bool on_other_host; /* -H is given */
 } Typed;
 
-/* Prints what the word can become: see verbs/verb-complete.c. */
+/* Prints what the word can become: see offers.c. */
 typedef void Offer(const Typed *typed);
+
+/* Prints the candidate if it begins as the word does, and is not on the command line yet. */
+void offer(const Typed *typed, const char *candidate, const char *text);
+void offer_words(const Typed *typed, const char *words); /* each of a list that spaces separate */
 
 Offer offer_nodes;         /* addresses of hosts that ssh knows */
 Offer offer_hosts;         /* the same, and their names */
@@ -40,9 +44,6 @@ typedef struct Verb {
 } Verb;
 
 extern const Verb verbs[]; /* the last has no name */
-
-/* NULL: there is none of that name. */
-const Verb *find_verb(const char *name);
 
 typedef struct Option {
         const char *name;

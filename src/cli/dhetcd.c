@@ -3,6 +3,8 @@
 /* dhetcd: the operator's command. It does nothing itself: it asks the dhetcdd of this host and shows what comes of it.
  */
 
+#include <getopt.h>
+#include <signal.h>
 #include <locale.h>
 
 #include "basic/string-util.h"
@@ -10,6 +12,7 @@
 #include "command-line.h"
 #include "pager.h"
 
+#define DEADLINE_SECONDS 2
 #define HELP_COLUMN 25 /* where the texts of --help begin */
 
 Args args = {
@@ -19,6 +22,8 @@ Args args = {
         .block = true,
         .check = true,
 };
+
+static int verb_complete(int argc, char **argv);
 
 const Verb verbs[] = {
         { "list", 0, 0, verb_list, "list", "List the jobs (this is done without a verb, too)" },
@@ -150,13 +155,91 @@ static int unknown_verb(const char *word) {
         return EXIT_USAGE;
 }
 
-const Verb *find_verb(const char *name) {
+/* Returns NULL if there is no verb of that name. */
+static const Verb *find_verb(const char *name) {
         const Verb *v = verbs;
 
         while (v->name && !streq(v->name, name))
                 v++;
         return v->name ? v : NULL;
 }
+
+/* ---- completion ---- */
+
+static void offer_verbs(const Typed *typed) {
+        for (const Verb *v = verbs; v->name; v++)
+                if (v->help)
+                        offer(typed, v->name, v->help);
+}
+
+/* Those that the verb takes; NULL: any does. */
+static void offer_options(const Typed *typed, const char *verb) {
+        for (const Option *o = options; o->name; o++) {
+                _cleanup_free_ char *name = format("--%s%s", o->name, o->value ? "=" : "");
+
+                if (name && o->help && (!verb || !o->verbs || has_word(o->verbs, verb)))
+                        offer(typed, name, o->help);
+        }
+}
+
+/* The option whose value the word is, or ends with; NULL: none. Moves the options before the arguments, which begin at
+ * `optind` then. */
+static const Option *find_option(int argc, char **argv, Typed *typed) {
+        const Option *o, *found = NULL;
+        int r;
+
+        opterr = optind = 0; /* say nothing; begin anew */
+        while ((r = option_next(argc, argv, &o)) != 0) {
+                if (r > 0 && optarg >= typed->word && optarg <= typed->word + strlen(typed->word)) {
+                        typed->text = optarg;
+                        found = o;
+                } else if (r > 0 && o->letter == 'H')
+                        typed->on_other_host = true;
+        }
+        return found;
+}
+
+static void complete(int argc, char **argv) {
+        Typed typed = { .word = argv[argc - 1], .text = argv[argc - 1] };
+        const Option *option = find_option(argc, argv, &typed);
+        const Verb *verb;
+
+        if (argv[argc - 1] == typed.word)
+                argv[argc - 1] = NULL;
+        verb = find_verb(argv[optind]);
+        typed.arguments = argv + optind + (argv[optind] ? 1 : 0);
+        if (option && option->values)
+                offer_words(&typed, option->values);
+        else if (option && option->offer)
+                option->offer(&typed);
+        else if (option)
+                return;
+        else if (*typed.word == '-')
+                offer_options(&typed, argv[optind]);
+        else if (!argv[optind])
+                offer_verbs(&typed);
+        else if (verb && verb->offer && (verb->max < 0 || strv_length(typed.arguments) < (size_t) verb->max))
+                verb->offer(&typed);
+}
+
+static void give_up(int number) {
+        _exit(EXIT_DONE);
+}
+
+/* dhetcd complete -- WORD...: what the last word can become, for the completion of shells. Each is a line,
+ * "CANDIDATE<TAB>TEXT"; one without a candidate asks the shell for its own: "file" or "directory". Nothing is started,
+ * written or reported. Somebody waits at a prompt: what was not found after DEADLINE_SECONDS is left out. */
+static int verb_complete(int argc, char **argv) {
+        if (argc < 2)
+                return EXIT_DONE;
+        (void) signal(SIGALRM, give_up);
+        (void) alarm(DEADLINE_SECONDS);
+        (void) setvbuf(stdout, NULL, _IOLBF, 0);
+        complete(argc, argv);
+        return EXIT_DONE;
+}
+
+/* ---- running ---- */
 
 static int run_verb(int argc, char **argv) {
         static char *nothing[] = { (char *) "list", NULL };

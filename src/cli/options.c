@@ -11,15 +11,6 @@
 #define REQUEST "add plan check schedule grow replace" /* what asks for an addition, or would */
 #define FIRST_KEY 0x100                                /* of those without a letter; then by their place in the table */
 
-bool has_word(const char *words, const char *word) {
-        size_t n = strlen(word);
-
-        for (const char *p = words; *p; p += strcspn(p, " "), p += strspn(p, " "))
-                if (strncmp(p, word, n) == 0 && strcspn(p, " ") == n)
-                        return true;
-        return false;
-}
-
 static int parse_json_mode(const char *s) {
         args.json = streq(s, "pretty") ? JSON_PRETTY : streq(s, "short") ? JSON_SHORT : JSON_OFF;
         return 0;

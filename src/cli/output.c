@@ -148,3 +148,31 @@ void print_diff(const char *diff) {
         }
         fflush(stdout);
 }
+
+void html_escape(FILE *f, const char *text) {
+        for (; *text; text++)
+                switch (*text) {
+                case '&':
+                        fputs("&amp;", f);
+                        break;
+                case '<':
+                        fputs("&lt;", f);
+                        break;
+                case '>':
+                        fputs("&gt;", f);
+                        break;
+                case '"':
+                        fputs("&quot;", f);
+                        break;
+                case '\'':
+                        fputs("&#39;", f);
+                        break;
+                default:
+                        fputc((unsigned char) *text < ' ' || *text == 0x7f ? ' ' : *text, f);
+                }
+}
+
+int client_fail(int error) {
+        fprintf(stderr, "dhetcd: %s\n", strerror(error < 0 ? -error : error));
+        return EXIT_FAILED;
+}

@@ -7,7 +7,7 @@ else
   # test-NAME.c tests src/*/NAME.c: NAME : [what else it is compiled of, what it is linked with].
   unit_tests = {
     'authorities' : [[], disk],
-    'calendar' : [['../../src/cli/calendar.c'], basic],
+    'calendar' : [['../../src/cli/verbs/calendar.c'], basic],
     'cluster-cnf' : [[], disk],
     'config' : [[], basic],
     'config-yaml' : [[], disk],
@@ -33,7 +33,8 @@ else
     'polkit' : [[], bus],
     'preflight-host' : [[], jobs],
     'queue' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c'], txn],
-    'report' : [['../../src/cli/job-text.c', '../../src/cli/report.c', '../../src/cli/report-gaps.c', '../../src/cli/report-svg.c', '../../src/cli/table.c',
+    'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',
+      '../../src/cli/report/report-svg.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'rescue-snapshot' : [[], jobs],
     'schedule' : [[], disk],

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "cli/calendar.h"
+#include "cli/verbs/calendar.h"
 #include "test-util.h"
 
 #define SEC UINT64_C(1000000)

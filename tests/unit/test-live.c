@@ -8,10 +8,6 @@
 
 Args args; /* of dhetcd.c */
 
-int client_fail(int error) {
-        return EXIT_FAILED;
-}
-
 static JournalLine line(uint64_t seconds, unsigned index, const char *step, EventKind kind, const char *message) {
         return (JournalLine){ .usec = seconds * USEC_PER_SEC,
                               .priority = 6,

@@ -5,13 +5,9 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/job-text.h"
-#include "cli/report.h"
+#include "cli/report/report.h"
 
 Args args; /* of dhetcd.c */
-
-int client_fail(int error) {
-        return EXIT_FAILED;
-}
 
 static char *escaped(const char *text) {
         char *html = NULL;

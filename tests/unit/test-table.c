@@ -7,10 +7,6 @@
 
 Args args; /* of dhetcd.c */
 
-int client_fail(int error) {
-        return EXIT_FAILED;
-}
-
 static const Column columns[] = {
         { "ID", "id" },
         { "ADDRESS", "address", .spare = true },

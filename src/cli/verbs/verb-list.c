@@ -5,7 +5,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/pager.h"
-#include "cli/schedules.h"
+#include "verb-schedule.h"
 #include "cli/table.h"
 
 static const Column columns[] = {

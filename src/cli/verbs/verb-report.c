@@ -4,7 +4,7 @@
 
 #include "basic/string-util.h"
 #include "cli/journal-follow.h"
-#include "cli/report.h"
+#include "cli/report/report.h"
 #include "cli/cli.h"
 
 static void on_line(void *userdata, const JournalLine *l) {

@@ -8,11 +8,11 @@
 #include "basic/event.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "cli/calendar.h"
+#include "calendar.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
-#include "cli/schedules.h"
+#include "verb-schedule.h"
 #include "cli/table.h"
 #include "verb-plan.h"
 

@@ -5,7 +5,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
-#include "cli/schedules.h"
+#include "verb-schedule.h"
 #include "verb-plan.h"
 
 int start_job(sd_bus *bus, const char *kind, char **nodes) {

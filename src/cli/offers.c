@@ -1,25 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* dhetcd complete -- WORD...: what the last word can become, for the completion of shells. Each is a line,
- * "CANDIDATE<TAB>TEXT"; one without a candidate asks the shell for its own: "file" or "directory". Nothing is started,
- * written or reported. Somebody waits at a prompt: what was not found after DEADLINE_SECONDS is left out. */
+/* The candidates for arguments and for values of options, which "dhetcd complete" (dhetcd.c) prints. */
 
 #include <ctype.h>
-#include <getopt.h>
-#include <signal.h>
 
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "cli/cli.h"
-#include "cli/command-line.h"
+#include "cli.h"
+#include "command-line.h"
 #include "remote/known-hosts.h"
 
-#define DEADLINE_SECONDS 2
+bool has_word(const char *words, const char *word) {
+        size_t n = strlen(word);
 
-/* Prints the candidate if it begins as the word does, and is not on the command line yet. */
-static void offer(const Typed *typed, const char *candidate, const char *text) {
+        for (const char *p = words; *p; p += strcspn(p, " "), p += strspn(p, " "))
+                if (strncmp(p, word, n) == 0 && strcspn(p, " ") == n)
+                        return true;
+        return false;
+}
+
+void offer(const Typed *typed, const char *candidate, const char *text) {
         if (strncmp(candidate, typed->text, strlen(typed->text)) != 0 || strv_contains(typed->arguments, candidate))
                 return;
         printf("%.*s%s\t", (int) (typed->text - typed->word), typed->word, candidate);
@@ -27,8 +29,7 @@ static void offer(const Typed *typed, const char *candidate, const char *text) {
         printf("\n");
 }
 
-/* Those of a list that spaces separate. */
-static void offer_words(const Typed *typed, const char *words) {
+void offer_words(const Typed *typed, const char *words) {
         _cleanup_free_ char *copy = copy_or_null(words);
         char *rest = copy, *word;
 
@@ -188,76 +189,4 @@ void offer_scheduled(const Typed *typed) {
                 if (node)
                         offer(typed, node, json_get_string(schedule, "on") ?: "");
         }
-}
-
-/* ---- the command line ---- */
-
-static void offer_verbs(const Typed *typed) {
-        for (const Verb *v = verbs; v->name; v++)
-                if (v->help)
-                        offer(typed, v->name, v->help);
-}
-
-/* Those that the verb takes; NULL: any does. */
-static void offer_options(const Typed *typed, const char *verb) {
-        for (const Option *o = options; o->name; o++) {
-                _cleanup_free_ char *name = format("--%s%s", o->name, o->value ? "=" : "");
-
-                if (name && o->help && (!verb || !o->verbs || has_word(o->verbs, verb)))
-                        offer(typed, name, o->help);
-        }
-}
-
-/* The option whose value the word is, or ends with; NULL: none. Moves the options before the arguments, which begin at
- * `optind` then. */
-static const Option *find_option(int argc, char **argv, Typed *typed) {
-        const Option *o, *found = NULL;
-        int r;
-
-        opterr = optind = 0; /* say nothing; begin anew */
-        while ((r = option_next(argc, argv, &o)) != 0) {
-                if (r > 0 && optarg >= typed->word && optarg <= typed->word + strlen(typed->word)) {
-                        typed->text = optarg;
-                        found = o;
-                } else if (r > 0 && o->letter == 'H')
-                        typed->on_other_host = true;
-        }
-        return found;
-}
-
-static void complete(int argc, char **argv) {
-        Typed typed = { .word = argv[argc - 1], .text = argv[argc - 1] };
-        const Option *option = find_option(argc, argv, &typed);
-        const Verb *verb;
-
-        if (argv[argc - 1] == typed.word)
-                argv[argc - 1] = NULL;
-        verb = find_verb(argv[optind]);
-        typed.arguments = argv + optind + (argv[optind] ? 1 : 0);
-        if (option && option->values)
-                offer_words(&typed, option->values);
-        else if (option && option->offer)
-                option->offer(&typed);
-        else if (option)
-                return;
-        else if (*typed.word == '-')
-                offer_options(&typed, argv[optind]);
-        else if (!argv[optind])
-                offer_verbs(&typed);
-        else if (verb && verb->offer && (verb->max < 0 || strv_length(typed.arguments) < (size_t) verb->max))
-                verb->offer(&typed);
-}
-
-static void give_up(int number) {
-        _exit(EXIT_DONE);
-}
-
-int verb_complete(int argc, char **argv) {
-        if (argc < 2)
-                return EXIT_DONE;
-        (void) signal(SIGALRM, give_up);
-        (void) alarm(DEADLINE_SECONDS);
-        (void) setvbuf(stdout, NULL, _IOLBF, 0);
-        complete(argc, argv);
-        return EXIT_DONE;
 }

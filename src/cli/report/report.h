@@ -11,9 +11,6 @@
  * "changes": what GetChanges returns; none where that is not allowed}. All text of it is escaped. NULL on OOM. */
 char *report_html(const json_t *data);
 
-/* Text between tags or in a quoted attribute; control characters become spaces. */
-void html_escape(FILE *f, const char *text);
-
 /* report-gaps.c: when the cluster took no writes, where that is known: an array of {"host": the one that was restarted,
  * "from_usec", "until_usec"}, of upper bounds. NULL on OOM. */
 json_t *report_gaps(const json_t *data);

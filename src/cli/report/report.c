@@ -3,8 +3,9 @@
 #include "report.h"
 
 #include "basic/string-util.h"
-#include "job-text.h"
-#include "table.h"
+#include "cli/cli.h"
+#include "cli/job-text.h"
+#include "cli/table.h"
 
 static const char head[] =
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
@@ -32,29 +33,6 @@ static const char head[] =
         ".lag { fill: none; stroke: #2160b0; stroke-width: 1.5 }\n"
         ".p0, .p1, .p2, .p3 { color: #c5352c } .p4 { color: #b26a00 } .p5 { font-weight: bold } .p7 { opacity: .6 }\n"
         "</style>\n";
-
-void html_escape(FILE *f, const char *text) {
-        for (; *text; text++)
-                switch (*text) {
-                case '&':
-                        fputs("&amp;", f);
-                        break;
-                case '<':
-                        fputs("&lt;", f);
-                        break;
-                case '>':
-                        fputs("&gt;", f);
-                        break;
-                case '"':
-                        fputs("&quot;", f);
-                        break;
-                case '\'':
-                        fputs("&#39;", f);
-                        break;
-                default:
-                        fputc((unsigned char) *text < ' ' || *text == 0x7f ? ' ' : *text, f);
-                }
-}
 
 static void element(FILE *f, const char *tag, const char *text) {
         fprintf(f, "<%s>", tag);

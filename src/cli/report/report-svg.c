@@ -4,9 +4,10 @@
  * far the learner was behind. */
 
 #include "basic/string-util.h"
-#include "job-text.h"
+#include "cli/cli.h"
+#include "cli/job-text.h"
 #include "report.h"
-#include "table.h"
+#include "cli/table.h"
 
 #define LEFT 190.0
 #define LABEL_CHARS 26U /* that surely have room left of it */
