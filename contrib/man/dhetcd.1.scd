@@ -339,7 +339,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	Print JSON, one value, and no lines while a job runs; see *dhetcd-json*(5).
 
 *-q*, *--quiet*
-	Print no lines while a job runs, nor its end; the exit code tells.
+	Print no lines while a job runs, nor its end; the exit code reports the result.
 
 *-H*, *--host=*[_USER_@]_HOST_
 	Ask the *dhetcdd* of another host, as *systemctl -H* does: with *ssh*(1), this user's keys and settings, and its

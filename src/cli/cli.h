@@ -128,7 +128,7 @@ int print_json(const json_t *v); /* as --json= says; an exit code */
 int print_json_string(const char *key, const char *value);
 /* Whether the person at the terminal types "yes". */
 bool asked_yes(const char *question);
-/* What cannot be taken back: with --yes, or when the person at the terminal agrees to it, EXIT_DONE. */
+/* What cannot be reverted: with --yes, or when the person at the terminal agrees to it, EXIT_DONE. */
 int confirm(const char *what);
 /* Prints text from elsewhere without its control characters; a unified diff of it with colours. */
 void print_clean(FILE *f, const char *text);

@@ -17,7 +17,7 @@
 #include "table.h"
 
 #define TICK_USEC (250 * USEC_PER_MSEC)      /* the journal is read, and the picture drawn */
-#define ASK_USEC USEC_PER_SEC                /* the daemon is asked, should a signal be lost, or it be gone */
+#define ASK_USEC USEC_PER_SEC                /* the daemon is asked, should a signal be lost, or it be unreachable */
 #define SILENCE_USEC (30 * USEC_PER_SEC)     /* then it is said that it does not answer */
 #define LAST_LINE_USEC (500 * USEC_PER_MSEC) /* the journal may be a little behind the bus */
 
@@ -25,14 +25,14 @@ typedef struct Follow {
         const char *job;
         FollowMode mode;
         sd_event *event;
-        sd_bus *bus; /* NULL while it is away */
+        sd_bus *bus; /* NULL while it is unreachable */
         sd_bus_slot *ask_slot, *cancel_slot;
         sd_event_source *tick;
         uint64_t ask_at, leave_at, answered_at; /* now_boot() */
         JournalFollow *journal;
         Live *live;   /* on a terminal; else NULL: lines */
         size_t drawn; /* its lines that are on the screen */
-        char *text;   /* the job's, as told last */
+        char *text;   /* the job's, as last reported */
         char *end;    /* its state, once it has ended */
         bool silence_told;
         bool any_line;  /* the journal can be read */
@@ -241,7 +241,7 @@ static int connect_bus(Follow *f) {
                                            on_job_changed, f);
 }
 
-/* A daemon that is gone is started by it, and knows the job from disk. What fails is tried again. */
+/* A daemon that has exited is started by it, and knows the job from disk. What fails is tried again. */
 static void ask(Follow *f) {
         bool open = f->bus && sd_bus_is_open(f->bus) > 0;
 

@@ -2,16 +2,16 @@
 #pragma once
 
 /* Stays with one job until it has ended: prints its lines from the journal, and learns of its end from the daemon. A
- * daemon that restarts, or a bus that goes away and comes back, is borne. */
+ * daemon that restarts, or a bus that is unreachable for a while, is tolerated. */
 
 #include <signal.h>
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
 typedef enum FollowMode {
-        FOLLOW_OWN,    /* we asked for the job: ^C (the second on a terminal) and SIGTERM cancel it */
+        FOLLOW_OWN,    /* we requested the job: ^C (the second on a terminal) and SIGTERM cancel it */
         FOLLOW_WATCH,  /* ^C only stops watching: EXIT_SIGNAL and its number */
-        FOLLOW_SILENT, /* the same; with --json the caller tells of its end */
+        FOLLOW_SILENT, /* the same; with --json the caller reports its end */
 } FollowMode;
 
 /* `since`: lines from then on (CLOCK_REALTIME). Returns the exit code that goes with the job's end. */

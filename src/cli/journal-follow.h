@@ -14,7 +14,7 @@ typedef struct JournalLine {
         int priority;
         unsigned step_index, step_count;
         bool of_systemd;            /* PID 1 says it about a unit of the job */
-        uint64_t done, total, rate; /* how far it has come; 0: not told */
+        uint64_t done, total, rate; /* how far it has come; 0: not reported */
         /* Borrowed; all but the message may be NULL. */
         const char *message, *message_id, *host, *step, *phase, *node, *what, *unit;
 } JournalLine;

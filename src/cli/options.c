@@ -69,7 +69,7 @@ const Option options[] = {
         { "no-pager", NULL, NULL, "Do not pipe output into a pager", .set = &args.no_pager },
         { "no-legend", NULL, NULL, "No headings and hints", .clear = &args.legend },
         { "no-ask-password", NULL, NULL, "Do not ask for passwords", .clear = &args.ask_password },
-        { "quiet", NULL, NULL, "No lines while a job runs; the exit code tells", .set = &args.quiet, .letter = 'q' },
+        { "quiet", NULL, NULL, "No lines while a job runs; check the exit code", .set = &args.quiet, .letter = 'q' },
         { "help", NULL, NULL, "Show this", .set = &args.help, .letter = 'h' },
         { "version", NULL, NULL, "Show the version", .set = &args.version },
         /* For our own units. */

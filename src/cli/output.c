@@ -36,7 +36,7 @@ const char *colour_off(int fd) {
         return has_colours(fd) ? "\033[0m" : "";
 }
 
-/* What is told in a colour: of jobs with their exit codes, then of steps, members, and what the doctor finds. */
+/* What is shown in a colour: of jobs with their exit codes, then of steps, members, and what the doctor finds. */
 static const struct {
         const char *word;
         Colour colour;

@@ -25,7 +25,7 @@ void job_queue_remove(JobQueue *q, Job *j); /* and frees it */
 Job *job_queue_find(const JobQueue *q, const char *id);
 size_t job_queue_open(const JobQueue *q);
 
-/* The running job, or NULL. The rollback of a finished one waits for others, and was asked for while they ran. */
+/* The running job, or NULL. The rollback of a finished one waits for others, and was requested while they ran. */
 Job *job_queue_running(const JobQueue *q);
 
 /* What to work on now: a running job (a restarted daemon finds one), else the first that waits. NULL: nothing. */

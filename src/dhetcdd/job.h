@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A job: what an operator asked for. It lives in JOBS-DIR/ID/job.json, which is written durably at every change; what
+/* A job: what an operator requested. It lives in JOBS-DIR/ID/job.json, which is written durably at every change; what
  * its worker writes is beside it, the log of the transaction among it. Nothing here knows the bus. */
 
 #include <stdbool.h>
@@ -92,6 +92,6 @@ void job_failpoints(FILE *out);
 
 char *job_dir(const Job *j, const char *jobs_dir); /* caller frees */
 
-/* What its log tells; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's sentence or
+/* What its log records; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's sentence or
  * NULL. A log that cannot be read is the error, with its text in *reterr. */
 int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, char **reterr) _must_check_;

@@ -8,7 +8,7 @@
 #define METRICS_FILE "dhetcd.prom"
 
 /* The metrics as text, in Prometheus' exposition format: how many jobs of each state there are, and of the job that
- * ended last its result, its times and its steps, as the logs below `jobs_dir` tell. NULL on OOM. */
+ * ended last its result, its times and its steps, as the logs below `jobs_dir` record. NULL on OOM. */
 char *metrics_format(const JobQueue *q, const char *jobs_dir);
 
 /* Replaces DIRECTORY/dhetcd.prom at once, so that the collector never reads half of it, readable by everybody. Nothing

@@ -21,7 +21,7 @@ json_t *other_job(const char *id) {
 
         if (!job_id_is_valid(id))
                 return NULL;
-        plan = host_plan_read(id); /* a repair has told none */
+        plan = host_plan_read(id); /* a repair has sent none */
         outcome = host_outcome_read(id);
         locked = host_lock_read(&lock, NULL) > 0 && streq(lock.job, id);
         host = locked ? lock.holder : json_get_string(outcome, "by");

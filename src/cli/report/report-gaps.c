@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* When the cluster took no writes, as far as a job's record and lines tell: while one of at most two voters
+/* When the cluster took no writes, as far as a job's record and lines show: while one of at most two voters
  * restarted. */
 
 #include "basic/string-util.h"

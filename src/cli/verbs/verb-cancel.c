@@ -73,7 +73,7 @@ static int tell_asked(const char *job) {
         return args.json != JSON_OFF ? print_json_string("job", job) : EXIT_DONE;
 }
 
-/* Here a job that was rolled back is what was asked for. */
+/* Here a job that was rolled back is what was requested. */
 int verb_rollback(int argc, char **argv) {
         _cleanup_free_ char *nodes = NULL, *what = NULL;
         _cleanup_json_ json_t *job = NULL;

@@ -47,11 +47,10 @@ static void print_summary(const json_t *cluster) {
                      "back, see \"dhetcd rescue\".");
         else if (streq(json_get_string(cluster, "list"), "none"))
                 puts("nobody answers who knows the members. Start etcd on them (there: systemctl start dh-etcd), and "
-                     "look "
-                     "at the endpoints of the root client.");
+                     "check the endpoints of the root client.");
         else if (!streq(json_get_string(cluster, "list"), "quorum"))
-                puts("a majority answers, but does not agree on a leader, or refuses this host. Look again in some "
-                     "seconds, then at \"etcdctl.sh endpoint status --cluster\".");
+                puts("a majority answers, but does not agree on a leader, or refuses this host. Check again in a few "
+                     "seconds, then run \"etcdctl.sh endpoint status --cluster\".");
         else if (working <= quorum)
                 puts("it tolerates no failure.");
         else

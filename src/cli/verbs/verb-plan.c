@@ -75,7 +75,7 @@ static void print_wrapped(const char *label, const char *text) {
         putchar('\n');
 }
 
-/* What is done for each node is told of the first. */
+/* What is done for each node is shown for the first. */
 static void print_details(const json_t *steps, const char *first_node) {
         size_t i;
         json_t *s;
@@ -149,7 +149,7 @@ static void print_hazards(const json_t *hazards) {
         }
 }
 
-/* As it was asked for, with its options. */
+/* As it was requested, with its options. */
 static void print_command(const char *kind, const json_t *v) {
         _cleanup_free_ char *nodes = json_join(json_object_get(v, "nodes"), " "),
                             *options = strv_join(args.request, " ");

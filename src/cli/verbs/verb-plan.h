@@ -9,5 +9,5 @@ typedef enum PlanUse {
         PLAN_REFUSAL, /* nothing is said where it would not be refused */
 } PlanUse;
 
-/* Asks what a job of this kind would do, and tells. `window` is as of client_append_request(). An exit code. */
+/* Asks what a job of this kind would do, and prints it. `window` is as of client_append_request(). An exit code. */
 int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use);

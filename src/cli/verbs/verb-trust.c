@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* dhetcd trust: shows a host's ssh key and pins it in the known_hosts file that jobs use. Nothing is accepted that
- * nobody has looked at, and never a key other than the one that is known. Unlike every other verb it works itself, as
+ * nobody has checked, and never a key other than the one that is known. Unlike every other verb it works itself, as
  * root: dhetcdd has no network. */
 
 #include <fcntl.h>

@@ -68,7 +68,7 @@ static unsigned count_operations(const HostService *h) {
         return n;
 }
 
-/* The lock comes first: a worker whose job was taken over is not told what the new one's call has come to. 1: there is
+/* The lock comes first: a worker whose job was taken over does not learn what the new one's call has come to. 1: there is
  * nothing to do. */
 static int check_lock(HostOperation *op) {
         int r = op->method->flags & METHOD_LOCKED ? host_lock_check(op) : 0;

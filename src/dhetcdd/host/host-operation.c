@@ -26,7 +26,7 @@ static bool step_is_valid(const char *s) {
         return n > 0 && n <= STEP_SIZE_MAX && s[n] == '\0';
 }
 
-/* How long to wait, and who asks, is no part of what is asked for. */
+/* How long to wait, and who asks, is no part of the request. */
 static int make_digest(HostOperation *op) {
         _cleanup_json_ json_t *rest = json_copy(op->request);
         _cleanup_free_ char *text = NULL;
@@ -171,7 +171,7 @@ static void answer_all(HostOperation *op, int r) {
 
 void host_operation_end(HostOperation *op, int r) {
         host_operation_unlink(op);
-        /* On the job's own host its worker tells it. */
+        /* On the job's own host its worker logs it. */
         if (r < 0 && (op->method->flags & METHOD_CHANGES) && !(op->by && address_is_local(op->by) > 0))
                 host_operation_event(op, EVENT_WARNING, LOG_WARNING, NULL, "%s failed: %s", op->method->name,
                                      error_text(op->why, r));
@@ -195,7 +195,7 @@ int host_operation_refuse(HostOperation *op, const char *fmt, ...) {
         return -EINVAL;
 }
 
-/* ---- telling ---- */
+/* ---- logging ---- */
 
 void host_operation_event(HostOperation *op, EventKind kind, int priority, const char *after, const char *fmt, ...) {
         char address[256];

@@ -59,7 +59,7 @@ struct HostOperation {
         json_t *request;
         const char *job, *step;       /* borrowed from it, or NULL */
         const char *by;               /* the host that works on the job; NULL where it was not said */
-        char digest[DIGEST_HEX_SIZE]; /* of what is asked for */
+        char digest[DIGEST_HEX_SIZE]; /* of the request */
         HostProcess process;
 
         json_t *answer; /* an object; NULL: an empty one */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* What old transactions left on this host goes when a host is released, and when the daemon begins. Nobody
- * waits for it: a failure is told, and tried again the next time. What goes of this host's own jobs and backups says
+ * waits for it: a failure is logged, and tried again the next time. What goes of this host's own jobs and backups says
  * job_queue_prunable(). */
 
 #include "basic/config.h"

@@ -104,7 +104,7 @@ static int check_job(Manager *m, sd_bus_message *message, const char *action, co
                     : -ENOMEM;
 }
 
-/* Who asked for a job may cancel it with the right to ask; anybody else needs the right to roll back. */
+/* Whoever requested a job may cancel it with the same right; anybody else needs the right to roll back. */
 static const char *action_to_cancel(const Job *j, uid_t uid) {
         return uid == j->uid ? job_traits(j->kind)->action : POLKIT_ROLLBACK;
 }
@@ -226,7 +226,7 @@ static int method_recover_job(sd_bus_message *message, void *userdata, sd_bus_er
 }
 
 /* For dhetcd-recover.service: what is stuck is tried again for a short while, unless another job, a rescue perhaps, is
- * at work; and hosts that a job has ended without are looked for. What is open goes on by itself. The answer is all
+ * at work; and hosts that a job has ended without are probed. What is open goes on by itself. The answer is all
  * that is worth waiting for. */
 static int method_recover_all(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_json_ json_t *running = json_array();

@@ -58,7 +58,7 @@ int manager_add_job(Manager *m, Job *j, char **reterr); /* takes the job over on
 void manager_cancel_job(Manager *m, Job *j);
 /* A stuck one; with `retry` for a short while only, as the timer does; else perhaps without a host (or NULL). */
 void manager_recover_job(Manager *m, Job *j, bool retry, const char *without);
-/* Of those that have ended without a host, which may be back: a worker looks, and tells the journal alone. */
+/* Of those that have ended without a host, which may be back: a worker probes it, and only logs the result. */
 void manager_follow_jobs(Manager *m);
 int manager_revert_job(Manager *m, Job *j, const char *why); /* one that has succeeded */
 Job *manager_running_job(const Manager *m);                  /* NULL where none */
@@ -81,10 +81,10 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
 void manager_end_schedules(const Manager *m, char *const *added);
 
 /* manager-rescue.c */
-int manager_check_rescue(const Manager *m, const json_t *options, char **reterr); /* whether it may be asked for now */
+int manager_check_rescue(const Manager *m, const json_t *options, char **reterr); /* whether it may be requested now */
 void manager_end_rescued(Manager *m, const Job *j); /* j has succeeded: the stuck job whose place it took has ended */
 
-/* manager-request.c: what a job is asked for with. */
+/* manager-request.c: the request for a job. */
 typedef struct JobRequest {
         JobKind kind;
         char **nodes;

@@ -32,7 +32,7 @@ static void ask_systemd(Manager *m, const char *method, const char *unit) {
                                         NULL, "ss", unit, "replace");
 }
 
-/* The administrator's own unit, if there is one: contrib/notify. What it still tells of the job is out of date. */
+/* The administrator's own unit, if there is one: contrib/notify. What it still reports of the job is out of date. */
 static void notify(Manager *m, const Job *j) {
         _cleanup_free_ char *unit = format("dhetcd-notify@%s.service", j->id);
 
@@ -47,7 +47,7 @@ void manager_end_job(Manager *m, Job *j, JobState state, const char *text) {
         if (state == JOB_STUCK) /* a host that was not booted since dhetcd was installed has not started it yet */
                 ask_systemd(m, "StartUnit", "dhetcd-recover.timer");
         j->ended_usec = now_real();
-        /* In the journal before the signal: who follows both has the last line when told of the end. */
+        /* In the journal before the signal: who follows both has the last line when notified of the end. */
         log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, &(EventContext){ .job = j->id },
                   "Job %s %s: %s", j->id, endings[state].words, text);
         if (!known) /* before it is on disk: after a crash twice rather than never */
@@ -68,7 +68,7 @@ int manager_add_job(Manager *m, Job *j, char **reterr) {
         if (r < 0)
                 return r;
         r = job_save(j, m->jobs_dir, reterr);
-        if (r < 0) { /* who asks is told that there is no such job: none may turn up later */
+        if (r < 0) { /* the caller learns that there is no such job: none may turn up later */
                 k = job_remove_refused(m->jobs_dir, j->id);
                 if (k < 0)
                         log_event(EVENT_WARNING, LOG_ERR, &(EventContext){ .job = j->id, .error = k },

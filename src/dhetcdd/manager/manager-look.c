@@ -79,7 +79,7 @@ static int on_answer(sd_event_source *source, int fd, uint32_t events, void *use
         if (n < 0 && (errno == EAGAIN || errno == EINTR))
                 return 0;
         if (n <= 0)
-                finish(l, "the look ended without an answer");
+                finish(l, "the check ended without an answer");
         else if (fwrite(part, 1, (size_t) n - whole, l->answer) != (size_t) n - whole || fflush(l->answer) != 0)
                 finish(l, "memory ran out");
         else if (l->size > ANSWER_SIZE_MAX)
@@ -90,7 +90,7 @@ static int on_answer(sd_event_source *source, int fd, uint32_t events, void *use
 }
 
 static int on_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
-        finish(userdata, "the look took too long");
+        finish(userdata, "the check took too long");
         return 0;
 }
 
@@ -112,7 +112,7 @@ static int start(Look *l, const char *request, char **reterr) {
                                       on_timeout, l);
         if (r >= 0)
                 r = look_unit_message(l->manager->bus, l->id, request, write_end, &call);
-        return r < 0 ? r : unit_call(l->manager->bus, call, "the look could not be started", START_USEC, NULL, reterr);
+        return r < 0 ? r : unit_call(l->manager->bus, call, "the check could not be started", START_USEC, NULL, reterr);
 }
 
 static int begin(Manager *m, sd_bus_message *message, const json_t *request, sd_bus_error *error) {

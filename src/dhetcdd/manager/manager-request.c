@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a job may be asked for with. Everything that is wrong is said here, before anybody is asked for a password and
+/* Reads and authorizes requests. Everything that is wrong is said here, before anybody is asked for a password and
  * before a job is made. What a job runs with is fixed now: a later edit of the configuration changes no job that waits.
  */
 

@@ -2,7 +2,7 @@
 
 /* The transient unit of one job, from before its start until it is gone.
  *
- * Signals only wake this up; what is true is asked for each time, so that it does not matter whether the unit was
+ * Signals only wake this up; what is true is queried each time, so that it does not matter whether the unit was
  * started now, by an earlier run of the daemon, or has been gone for hours. Only once the unit is gone, its
  * ExecStopPost= included, is the transaction's log read, and the log alone decides what comes next. */
 
@@ -77,7 +77,7 @@ static void call_on_unit(const JobRun *t, const char *method) {
                                         NULL, NULL, "s", t->unit);
 }
 
-/* ---- looking ---- */
+/* ---- checking ---- */
 
 static void look(JobRun *t);
 
@@ -106,7 +106,7 @@ static int on_properties_changed(sd_bus_message *signal, void *userdata, sd_bus_
         JobRun *t = userdata;
 
         if (!t->starting)
-                arm(t, 0); /* several signals are one look */
+                arm(t, 0); /* several signals cause one check */
         return 0;
 }
 
@@ -192,7 +192,7 @@ static void start(JobRun *t) {
                 r = unit_call(t->manager->bus, message, t->unit, START_USEC, NULL, &why);
         t->starting = r == -EEXIST && t->exists_retries++ < EXISTS_RETRIES_MAX;
         if (t->starting) {
-                /* PID 1 has not let go of the one before; failed ones that nobody collects must be told to. */
+                /* PID 1 has not released the previous unit; a failed one that nobody collects must be reset. */
                 call_on_unit(t, "UnrefUnit");
                 call_on_unit(t, "ResetFailedUnit");
                 return arm(t, EXISTS_RETRY_USEC);

@@ -36,7 +36,7 @@ static void tell_collector(const Manager *m) {
 
 static int on_again(sd_event_source *source, uint64_t usec, void *userdata);
 
-/* Told once, however often it fails. */
+/* A failure is logged once, however often it repeats. */
 static void save(Manager *m, Job *j) {
         _cleanup_free_ char *error = NULL;
         int r = job_save(j, m->jobs_dir, &error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Schedules: who may set one, and for what. The rest is a timer of systemd's, which the method SetTimer of this host
- * sets and takes away, and which asks for a job at its date, as anybody would (dhetcd-scheduled@.service). */
+ * sets and removes, and which asks for a job at its date, as anybody would (dhetcd-scheduled@.service). */
 
 #include "basic/error.h"
 #include "basic/string-util.h"
@@ -65,7 +65,7 @@ static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         return 0;
 }
 
-/* Without a schedule the timer is taken away. The message, unless it is NULL, is answered at the end. */
+/* Without a schedule the timer is removed. The message, unless it is NULL, is answered at the end. */
 static int set_timer(const Manager *m, sd_bus_message *message, const char *node, json_t *schedule) {
         _cleanup_json_ json_t *request = json_pack("{ss sO*}", "node", node, "schedule", schedule);
         _cleanup_free_ char *text = request ? json_to_text(request, JSON_COMPACT) : NULL;

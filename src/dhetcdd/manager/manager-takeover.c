@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* TakeOver: a job of another host, which never comes back, becomes a job of this one, made from this host's copy of its
- * plan. Whether the other host is really gone the worker finds out, before it does anything. */
+ * plan. Whether the other host is really unreachable the worker finds out, before it does anything. */
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -58,8 +58,8 @@ static int look_for(const char *job, Takeover *ret, char **reterr) {
                 return r;
         if (r == 0 || !streq(lock.job, job))
                 return fail(reterr, -EINVAL,
-                            "Job %s does not hold this host: it has ended here. See \"dhetcd show %s\" on %s", job, job,
-                            json_get_string(ret->plan, "holder") ?: "its own host");
+                            "This host is not locked by job %s: it has ended here. See \"dhetcd show %s\" on %s", job,
+                            job, json_get_string(ret->plan, "holder") ?: "its own host");
         ret->from = TAKE_PTR(lock.holder);
         return 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What PID 1 is told about each worker. The rest, which is the same for all, is in units/worker.conf. */
+/* What is passed to PID 1 for each worker. The rest, which is the same for all, is in units/worker.conf. */
 
 #include <inttypes.h>
 
@@ -85,7 +85,7 @@ int look_unit_message(sd_bus *bus, const char *id, const char *request, int fd, 
         UnitProperties p;
         int r;
 
-        r = open_worker(bus, "look", id, "Looking at the etcd cluster", &p);
+        r = open_worker(bus, "look", id, "Checking the etcd cluster", &p);
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "exec");

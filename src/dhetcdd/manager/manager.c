@@ -75,7 +75,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
         }
 }
 
-/* What everyone who waits is told, with an event only when the job that holds them up is another one. */
+/* Reports to each queued job what it waits for; logs an event only when that has changed. */
 static void tell_waiting(Manager *m) {
         const Job *holder = manager_running_job(m);
 
@@ -123,7 +123,7 @@ static bool end_behind_stuck(Manager *m, Job *j) {
         return true;
 }
 
-/* Lets a worker do what is due, after a look at the log; or ends the job. */
+/* Lets a worker do what is due, after checking the log; or ends the job. */
 static void advance(Manager *m, Job *j) {
         _cleanup_free_ char *text = NULL;
         bool begun = j->state != JOB_QUEUED;
