@@ -3,9 +3,13 @@
 #include "process.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
+
+#include "string-util.h"
 
 int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
         const int ours[] = { in, out, err };
@@ -40,4 +44,50 @@ int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
         posix_spawnattr_destroy(&attributes);
         posix_spawn_file_actions_destroy(&actions);
         return -r;
+}
+
+/* Environment and deadline are those of env(1) and timeout(1), whose exit statuses say what they could not do. */
+int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
+        _cleanup_free_ char *buffer = calloc(1, PROGRAM_OUTPUT_MAX), *limit = format("%u", seconds);
+        const char *const before[] = { "env",      "-i",
+                                       "LC_ALL=C", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+                                       "timeout",  "-k1",
+                                       limit,      NULL };
+        _cleanup_close_ int nothing = open("/dev/null", O_RDWR | O_CLOEXEC), out = -EBADF;
+        _cleanup_strv_ char **command = NULL;
+        int pair[2], r = limit && buffer ? 0 : -ENOMEM, status;
+        size_t n;
+        FILE *in;
+        pid_t pid;
+
+        for (const char *const *word = before; *word && r >= 0; word++)
+                r = strv_append(&command, *word);
+        for (const char *const *word = argv; *word && r >= 0; word++)
+                r = strv_append(&command, *word);
+        if (r < 0)
+                return r;
+        if (nothing < 0 || pipe2(pair, O_CLOEXEC) < 0)
+                return -errno;
+        out = pair[1];
+        in = fdopen(pair[0], "r");
+        if (!in) {
+                close(pair[0]);
+                return -ENOMEM;
+        }
+        r = process_spawn(command, nothing, out, nothing, &pid);
+        close(TAKE_FD(out));
+        n = r < 0 ? 0 : fread(buffer, 1, PROGRAM_OUTPUT_MAX, in);
+        fclose(in); /* who has more to say is ended by it */
+        while (r >= 0 && waitpid(pid, &status, 0) < 0)
+                r = errno == EINTR ? 0 : -errno;
+        if (r < 0)
+                return r;
+        if (n == PROGRAM_OUTPUT_MAX)
+                return -E2BIG;
+        if (!WIFEXITED(status) || strlen(buffer) != n)
+                return -EIO;
+        if (WEXITSTATUS(status) == 124 || WEXITSTATUS(status) == 127)
+                return WEXITSTATUS(status) == 124 ? -ETIMEDOUT : -ENOENT;
+        *ret_output = TAKE_PTR(buffer);
+        return WEXITSTATUS(status);
 }

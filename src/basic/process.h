@@ -8,3 +8,10 @@
 /* Starts a program (found in $PATH) with these descriptors as its standard input, output and error; -1: with ours. No
  * signal is blocked or ignored in it, and it is in a process group of its own: a ^C on a terminal is ours to handle. */
 int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) _must_check_;
+
+#define PROGRAM_OUTPUT_MAX (256U * 1024U)
+
+/* Runs a program (found in PATH; no shell) with a small environment of its own, in English and in the host's time zone,
+ * and waits for its end, at most so many seconds: -ETIMEDOUT. -ENOENT where there is none. Returns its exit status, and
+ * what it wrote to standard output; standard error goes nowhere. -E2BIG for PROGRAM_OUTPUT_MAX bytes or more. */
+int program_read(const char *const *argv, unsigned seconds, char **ret_output) _must_check_;

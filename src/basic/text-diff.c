@@ -5,8 +5,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "fs.h"
-#include "read-program.h"
+#include "basic/files/fs.h"
+#include "process.h"
 #include "string-util.h"
 
 #define DIFF_SECONDS 10U

@@ -2,8 +2,8 @@
 
 #include "unit-state.h"
 
-#include "basic/digest.h"
 #include "basic/error.h"
+#include "basic/files/digest.h"
 #include "basic/string-util.h"
 #include "names.h"
 

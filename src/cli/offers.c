@@ -5,7 +5,7 @@
 #include <ctype.h>
 
 #include "basic/config.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "cli.h"

@@ -14,8 +14,8 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "dhetcdd/host/host.h"
-#include "job.h"
 #include "dhetcdd/manager/manager.h"
+#include "job.h"
 
 typedef struct Daemon {
         sd_event *event;

@@ -3,8 +3,8 @@
 #include "job-view.h"
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "job-steps.h"

@@ -4,11 +4,11 @@
 
 #include <systemd/sd-id128.h>
 
-#include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/failpoint.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
+#include "basic/files/digest.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 
 static const char *const state_names[_JOB_STATE_MAX] = {

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 
 /* By what became of them. */

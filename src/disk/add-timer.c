@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 
 #define ON_SIZE_MAX 256U

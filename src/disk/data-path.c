@@ -8,10 +8,10 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "vendor/config-yaml.h"
+#include "vendor/yaml/config-yaml.h"
 
 static bool is_below(const char *path, const char *dir) {
         size_t n = strlen(dir);

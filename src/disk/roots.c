@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/replaceable.h"
+#include "basic/files/fs.h"
+#include "basic/files/replaceable.h"
+#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
-#include "basic/untrusted-path.h"
 #include "bus/names.h"
-#include "vendor/config-yaml.h"
+#include "vendor/yaml/config-yaml.h"
 
 #define UNIT_DIR "/etc/systemd/system/"
 #define OBSTACLES_MAX 20U

@@ -7,7 +7,7 @@
 
 #include <openssl/evp.h>
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 
 #define WRITE_BACK (8U << 20) /* the disk works while more arrives, and the sync in the end has little left to do */
 

@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "basic/cleanup.h"
-#include "basic/digest.h"
+#include "basic/files/digest.h"
 
 typedef struct SnapshotSink {
         int fd; /* borrowed */

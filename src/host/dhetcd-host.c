@@ -7,8 +7,8 @@
 #include <systemd/sd-event.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "disk/own-address.h"

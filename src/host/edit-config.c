@@ -8,9 +8,9 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "vendor/authorities.h"
-#include "vendor/config-yaml.h"
 #include "request.h"
+#include "vendor/authorities.h"
+#include "vendor/yaml/config-yaml.h"
 
 #define EDITS_MAX 16U
 

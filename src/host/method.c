@@ -5,8 +5,8 @@
 #include <stdarg.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 #include "request.h"
 

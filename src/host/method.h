@@ -10,10 +10,10 @@
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
-#include "admin-user.h"
 #include "basic/event.h"
 #include "basic/failpoint.h"
 #include "basic/json-util.h"
+#include "host/methods/admin-user.h"
 #include "remote/host-methods.h"
 
 #define METHOD_UNIT "dhetcd-host-%s-%s-%s.service" /* job, step, method */

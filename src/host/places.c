@@ -3,7 +3,7 @@
 #include "places.h"
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "disk/data-directory.h"

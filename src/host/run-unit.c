@@ -7,10 +7,10 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
-#include "basic/untrusted-path.h"
 #include "bus/journal.h"
 #include "bus/names.h"
 #include "bus/unit-properties.h"
@@ -18,9 +18,9 @@
 #include "bus/unit-state.h"
 #include "disk/data-path.h"
 #include "disk/roots.h"
+#include "host/methods/take-snapshot.h"
 #include "method.h"
 #include "request.h"
-#include "take-snapshot.h"
 #include "txn/snapshot.h"
 
 #define GRACE (60 * USEC_PER_SEC) /* beside the time that its scripts and units may take */

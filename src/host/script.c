@@ -6,7 +6,7 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/journal.h"
 #include "bus/names.h"
@@ -14,9 +14,9 @@
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
 #include "disk/roots.h"
-#include "vendor/vendor-scripts.h"
 #include "request.h"
 #include "txn/snapshot.h"
+#include "vendor/vendor-scripts.h"
 
 #define LOGS "-/var/log/deephaven"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* systemd ends the script by itself; this is for a systemd that does not */

@@ -7,12 +7,12 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "disk/roots.h"
-#include "txn/snapshot.h"
 #include "request.h"
+#include "txn/snapshot.h"
 
 #define TRIES_MAX 5U /* files that others change in between */
 #define LINKS_MAX 20U

@@ -4,12 +4,12 @@
  * differs from the first one, and who is a member now, is kept for whoever reads the report. */
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
-#include "cluster.h"
-#include "scripts.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+#include "hosts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/recover/undo-job.h"
 #include "steps.h"
-#include "undo-job.h"
 
 /* ---- for the report ---- */
 

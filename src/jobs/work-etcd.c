@@ -3,8 +3,8 @@
 /* The job's etcd client: which CAs it trusts, and how it logs in. */
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/untrusted-path.h"
+#include "basic/files/fs.h"
+#include "basic/files/untrusted-path.h"
 #include "vendor/authorities.h"
 #include "work.h"
 

@@ -2,15 +2,15 @@
 
 /* What surrounds the steps of a job: snapshots before each, and the journal. */
 
-#include "work.h"
-#include "away.h"
-#include "quorum.h"
-#include "scripts.h"
-#include "remove/remove.h"
-#include "undo-job.h"
-#include "window.h"
 #include "basic/error.h"
 #include "bus/host-state.h"
+#include "hosts.h"
+#include "jobs/cluster/quorum.h"
+#include "jobs/recover/lost-host.h"
+#include "jobs/recover/undo-job.h"
+#include "jobs/remove/remove.h"
+#include "window.h"
+#include "work.h"
 
 static void enter(void *world, const Step *step, unsigned index, unsigned count) {
         Work *w = world;

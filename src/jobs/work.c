@@ -5,11 +5,11 @@
 #include <poll.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "basic/json-file.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "bus/host-state.h"
-#include "vendor/authorities.h"
 #include "steps.h"
+#include "vendor/authorities.h"
 
 /* job.json or plan.json. */
 static int read_own(const char *path, json_t **ret, char **reterr) {

@@ -12,10 +12,10 @@
 #include "basic/job-kind.h"
 #include "basic/json-util.h"
 #include "basic/string-util.h"
-#include "remote/host-client.h"
 #include "bus/names.h"
 #include "etcd/etcd-client.h"
 #include "plan.h"
+#include "remote/host-client.h"
 #include "txn/txn.h"
 
 #define CALL_TIMEOUT (30 * USEC_PER_SEC) /* a host's or etcd's answer to a small question; ssh logins may be slow */

@@ -10,9 +10,9 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
-#include "host-connection.h"
 #include "bus/host-state.h"
 #include "bus/names.h"
+#include "host-connection.h"
 #include "ssh-command.h"
 
 #define REMOTE_TEXT_MAX 2048U

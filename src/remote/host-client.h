@@ -18,7 +18,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "basic/digest.h"
+#include "basic/files/digest.h"
 #include "bus/host-facts.h"
 #include "host-methods.h"
 
@@ -131,7 +131,7 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
  *   Unpack     "number", "values": {KEY: s}. config_packager.sh unpackage-server and -client on copies, the values in
  *              config.yaml, and what came of it in place of what was there
  *   Configure  "values": {KEY: s|null}, "trust": PEM, "clients": [ADDRESS], "without": ADDRESS, "made": STEP,
- *              "check": b. See src/host/configure.c
+ *              "check": b. See src/host/methods/configure.c
  *   Enable     enable_dh_etcd_systemd.sh, on the host itself
  *   PrepareDataDirectory  "move_aside": b. The data directory of config.yaml is absent or empty, else it is moved aside
  *              where that is allowed. It, and /var/lib/etcd/dh, become etcd's and DH_ADMIN_USER's group's

@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 
 #include "basic/cleanup.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 
 #define CONNECT_TIMEOUT (5 * USEC_PER_SEC)

@@ -16,16 +16,16 @@
 
 #include "basic/error.h"
 #include "connect.h"
-#include "jobs/away.h"
-#include "jobs/cluster.h"
-#include "jobs/work.h"
-#include "jobs/look.h"
-#include "jobs/revert.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
+#include "jobs/probe.h"
+#include "jobs/recover/lost-host.h"
+#include "jobs/recover/revert.h"
+#include "jobs/recover/takeover.h"
 #include "jobs/steps.h"
-#include "txn/txn-failpoints.h"
-#include "jobs/takeover.h"
 #include "jobs/window.h"
+#include "jobs/work.h"
+#include "txn/txn-failpoints.h"
 
 enum {
         EXIT_SUCCEEDED = 0,

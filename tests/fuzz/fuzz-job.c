@@ -4,7 +4,7 @@
 
 #include "fuzz.h"
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "dhetcdd/job.h"
 #include "jobs/work.h"
 

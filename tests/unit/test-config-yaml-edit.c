@@ -8,9 +8,9 @@
 
 #include "config-yaml-page.h"
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "vendor/config-yaml.h"
+#include "vendor/yaml/config-yaml.h"
 
 #define BOM "\xEF\xBB\xBF"
 #define FORCE "force-new-cluster: true"

@@ -2,7 +2,7 @@
 
 /* Every check of the doctor, on facts: a healthy cluster, in which one thing after another is made wrong. */
 
-#include "jobs/repair/doctor.h"
+#include "jobs/doctor/doctor.h"
 #include "test-util.h"
 
 #define NOW INT64_C(1750000000000000)

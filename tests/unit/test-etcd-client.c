@@ -16,9 +16,9 @@
 
 #include "etcd-node.h"
 
-#include "basic/digest.h"
+#include "basic/files/digest.h"
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "etcd/etcd-client.h"
 

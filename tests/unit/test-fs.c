@@ -6,7 +6,7 @@
 
 #include "test-util.h"
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 
 static char dir[] = "/tmp/test-fs-XXXXXX";

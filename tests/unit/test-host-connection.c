@@ -5,7 +5,7 @@
 
 #include "test-util.h"
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "remote/host-connection.h"
 
 /* Of all that ssh has said the last line that has a word in it. */

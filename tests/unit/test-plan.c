@@ -2,10 +2,10 @@
 
 /* The plan of a node addition: its steps in order, its hosts from the member list, and what it will take. */
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "jobs/forecast.h"
-#include "jobs/add/preflight.h"
-#include "jobs/scripts.h"
+#include "jobs/preflight/preflight.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 #include "jobs/window.h"
 #include "test-util.h"

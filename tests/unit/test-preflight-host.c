@@ -2,7 +2,7 @@
 
 /* What a host's facts say against adding it, or adding another one beside it. */
 
-#include "jobs/add/preflight.h"
+#include "jobs/preflight/preflight.h"
 #include "test-util.h"
 
 #define FACTS                                                                                                          \

@@ -2,9 +2,9 @@
 
 /* A snapshot in a file of somebody else: verified when the rescue begins, and taken in later. */
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "jobs/rescue/rescue.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 #include "test-util.h"
 

@@ -2,7 +2,7 @@
 
 #include "test-util.h"
 
-#include "basic/read-program.h"
+#include "basic/process.h"
 #include "basic/string-util.h"
 #include "basic/text-diff.h"
 

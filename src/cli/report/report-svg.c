@@ -6,8 +6,8 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/job-text.h"
-#include "report.h"
 #include "cli/table.h"
+#include "report.h"
 
 #define LEFT 190.0
 #define LABEL_CHARS 26U /* that surely have room left of it */

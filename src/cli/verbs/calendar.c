@@ -4,7 +4,7 @@
 
 #include <time.h>
 
-#include "basic/read-program.h"
+#include "basic/process.h"
 #include "basic/string-util.h"
 
 #define CALENDAR_SECONDS 10U

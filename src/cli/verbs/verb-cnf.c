@@ -6,12 +6,12 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "basic/text-diff.h"
 #include "cli/cli.h"
-#include "vendor/cluster-cnf.h"
 #include "cli/table.h"
+#include "vendor/cluster-cnf.h"
 
 #define BACKUP_TRIES 10U
 

@@ -5,8 +5,8 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/pager.h"
-#include "verb-schedule.h"
 #include "cli/table.h"
+#include "verb-schedule.h"
 
 static const Column columns[] = {
         { "JOB", "job" },

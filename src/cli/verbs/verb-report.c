@@ -3,9 +3,9 @@
 /* dhetcd report: all that is known of a job, as one page for whoever was not there. */
 
 #include "basic/string-util.h"
+#include "cli/cli.h"
 #include "cli/journal-follow.h"
 #include "cli/report/report.h"
-#include "cli/cli.h"
 
 static void on_line(void *userdata, const JournalLine *l) {
         json_t *line = json_pack("{sI si ss ss? ss? ss? ss? ss? ss?}", "usec", (json_int_t) l->usec, "priority",

@@ -12,9 +12,9 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
-#include "verb-schedule.h"
 #include "cli/table.h"
 #include "verb-plan.h"
+#include "verb-schedule.h"
 
 #define DATES 3U
 #define LATE_MAX (60 * USEC_PER_SEC) /* a timer that elapses later has missed its date */

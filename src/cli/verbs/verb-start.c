@@ -5,8 +5,8 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
-#include "verb-schedule.h"
 #include "verb-plan.h"
+#include "verb-schedule.h"
 
 int start_job(sd_bus *bus, const char *kind, char **nodes) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;

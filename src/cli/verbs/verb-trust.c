@@ -11,12 +11,12 @@
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/event.h"
-#include "basic/fs.h"
-#include "basic/read-program.h"
+#include "basic/files/fs.h"
+#include "basic/process.h"
 #include "basic/string-util.h"
-#include "remote/known-hosts.h"
 #include "cli/cli.h"
 #include "cli/table.h"
+#include "remote/known-hosts.h"
 
 #define SCAN_SECONDS 20U
 #define LOOK_SECONDS 10U

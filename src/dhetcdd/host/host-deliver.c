@@ -2,10 +2,10 @@
 
 /* Deliver: the configuration package, kept for root alone. */
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "host-operation.h"
-#include "vendor/package.h"
 #include "host/request.h"
+#include "vendor/package.h"
 
 int host_do_deliver(HostOperation *op) {
         const char *text = host_operation_string(op, "package"), *digest = host_operation_string(op, "digest");

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "host/request.h"

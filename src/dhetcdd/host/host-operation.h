@@ -8,19 +8,19 @@
  * Life: polkit → host_operation_new() reads the request → host_operation_start(): lock, then the method's function, or
  * its process → host_operation_end(). */
 
-#include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/event.h"
 #include "basic/failpoint.h"
+#include "basic/files/digest.h"
 #include "basic/job-kind.h"
 #include "basic/json-util.h"
 #include "basic/string-util.h"
-#include "remote/host-methods.h"
 #include "bus/names.h"
 #include "bus/polkit.h"
+#include "disk/lock-file.h"
 #include "host-history.h"
 #include "host.h"
-#include "disk/lock-file.h"
+#include "remote/host-methods.h"
 
 #define HOST_FAILPOINT(op, point) FAILPOINT("host", (op)->method->name, point)
 

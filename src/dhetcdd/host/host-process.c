@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/process.h"
 #include "host-operation.h"
 #include "host/request.h"

@@ -5,7 +5,7 @@
  * job_queue_prunable(). */
 
 #include "basic/config.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "host-history.h"
 #include "host-operation.h"
 #include "host/request.h"

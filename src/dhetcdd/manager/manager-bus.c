@@ -8,8 +8,8 @@
 #include "bus/names.h"
 #include "bus/vtable.h"
 #include "dhetcdd/job-view.h"
-#include "manager-internal.h"
 #include "dhetcdd/other-jobs.h"
+#include "manager-internal.h"
 
 static int reply_json(sd_bus_message *message, const json_t *v) {
         _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;

@@ -5,7 +5,7 @@
  *
  *   manager.c          the object, the queue's turns, the outcome of a run
  *   manager-bus.c      org.dhetcd1.Manager
- *   manager-look.c     Look, Plan and Examine
+ *   manager-probe.c     Look, Plan and Examine
  *   manager-takeover.c TakeOver
  *   manager-schedule.c Schedule, Unschedule, and what the timers request
  *   manager-gather.c   what several units of one systemctl command request
@@ -115,7 +115,7 @@ void manager_gather_begin(Manager *m, Job *j); /* j was just queued, and is not 
 /* 1: its nodes are part of *ret now. 0: it is for a job of its own. */
 int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr);
 
-/* manager-look.c */
+/* manager-probe.c */
 int manager_method_look(sd_bus_message *message, void *userdata, sd_bus_error *error); /* Examine, too */
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error);
 void looks_free(Look *first);

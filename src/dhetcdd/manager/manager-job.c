@@ -3,7 +3,7 @@
 /* What can be done with a job: add, cancel, recover, roll back and end it. The queue (manager.c) acts on the change in the next turn of the event loop. */
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "bus/names.h"
 #include "manager-internal.h"
 

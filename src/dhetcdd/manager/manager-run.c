@@ -7,7 +7,7 @@
  * ExecStopPost= included, is the transaction's log read, and the log alone decides what comes next. */
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"

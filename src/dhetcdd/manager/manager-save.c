@@ -6,8 +6,8 @@
 
 #include "basic/error.h"
 #include "bus/names.h"
-#include "manager-internal.h"
 #include "dhetcdd/metrics.h"
+#include "manager-internal.h"
 
 #define AGAIN_USEC (2 * USEC_PER_SEC)
 

@@ -5,8 +5,8 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */

@@ -6,8 +6,8 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "jobs/cluster.h"
+#include "basic/files/fs.h"
+#include "jobs/cluster/cluster.h"
 #include "jobs/steps.h"
 
 #define BYTES_PER_SEC (50U << 20) /* for the forecast */

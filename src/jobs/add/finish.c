@@ -5,9 +5,9 @@
  * for clients: a running etcd reads none of it. Every other byte stays. */
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
 #include "finish.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 
 /* Also of one that is lost: it is a member. */

@@ -4,11 +4,11 @@
  * with the passwords and the CA that the cluster has. Nothing of any host is changed by it. */
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
+#include "jobs/hosts.h"
+#include "jobs/steps.h"
 #include "vendor/authorities.h"
 #include "vendor/package.h"
-#include "jobs/scripts.h"
-#include "jobs/steps.h"
 
 static char *generated_path(const Work *w) {
         return format("%s/%s/package/dh_etcd_config.tgz", DHETCD_HOST_DIR, w->job);

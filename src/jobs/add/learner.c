@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
+#include "jobs/cluster/cluster.h"
 
 #define RECEIVE_TIMEOUT (5 * USEC_PER_SEC)
 

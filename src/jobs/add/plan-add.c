@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/cleanup.h"
+#include "jobs/recover/undo-job.h"
 #include "jobs/steps.h"
-#include "jobs/undo-job.h"
 
 /* clang-format off */
 #define ADDITION                                                                                                       \

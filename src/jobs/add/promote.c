@@ -5,9 +5,9 @@
  * authentication on, only the leader promotes. */
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "learner.h"
+#include "jobs/cluster/cluster.h"
 #include "jobs/steps.h"
+#include "learner.h"
 
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
 

@@ -4,8 +4,8 @@
  * once it has data, so nobody gains anything by it: it is done only where restart=always asks for the page to the
  * letter. */
 
-#include "jobs/cluster.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 
 static int restart_check(void *world, char **reterr) {

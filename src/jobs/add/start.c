@@ -3,8 +3,8 @@
 /* Page, step 6: enable_dh_etcd_systemd.sh on the new node. */
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 
 static int start_apply(void *world, char **reterr) {

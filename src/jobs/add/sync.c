@@ -6,9 +6,9 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "learner.h"
+#include "jobs/cluster/cluster.h"
 #include "jobs/steps.h"
+#include "learner.h"
 
 #define PROGRESS_INTERVAL USEC_PER_SEC
 #define BYTES_PER_SEC (20U << 20) /* for the forecast, until the backup has told how fast it was */

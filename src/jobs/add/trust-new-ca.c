@@ -5,11 +5,11 @@
  * certificates. */
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
+#include "jobs/steps.h"
 #include "vendor/authorities.h"
 #include "vendor/package.h"
-#include "jobs/scripts.h"
-#include "jobs/steps.h"
 
 static int read_authorities(Work *w, char **ret, char **reterr) {
         _cleanup_(package_info_freep) PackageInfo *package = NULL;

@@ -7,12 +7,12 @@
  * the job can go back. */
 
 #include "basic/error.h"
-#include "basic/fs.h"
-#include "jobs/cluster.h"
+#include "basic/files/fs.h"
 #include "finish.h"
-#include "vendor/package.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "vendor/package.h"
 
 static int deliver(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *path = work_package_path(w), *data = NULL;

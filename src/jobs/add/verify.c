@@ -4,10 +4,10 @@
 
 #include <inttypes.h>
 
-#include "jobs/alarm.h"
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "jobs/add/data-check.h"
+#include "jobs/cluster/alarm.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/cluster/data-check.h"
 #include "jobs/steps.h"
 
 static int oldest_revision(Work *w, int64_t *ret, char **reterr) {

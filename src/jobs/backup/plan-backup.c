@@ -4,8 +4,8 @@
  * no plan is written, so that nothing is asked of any host where it fails, or its worker dies. */
 
 #include "basic/error.h"
-#include "jobs/add/preflight.h"
-#include "jobs/cluster.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/preflight/preflight.h"
 #include "jobs/steps.h"
 
 /* One that does not answer is left out, and so is waited for only once. */

@@ -7,9 +7,9 @@
 #include "install.h"
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "bus/names.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
 #include "vendor/cluster-cnf.h"
 #include "vendor/installer.h"

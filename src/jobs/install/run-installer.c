@@ -12,7 +12,7 @@
 #include <systemd/sd-event.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "bus/names.h"
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"

@@ -4,12 +4,12 @@
  * before. One that is dead leaves first: beside it etcd refuses additions, and without it no more is lost than was. */
 
 #include "basic/error.h"
-#include "jobs/away.h"
-#include "jobs/cluster.h"
-#include "jobs/quorum.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/cluster/quorum.h"
+#include "jobs/hosts.h"
+#include "jobs/recover/lost-host.h"
+#include "jobs/recover/undo-job.h"
 #include "jobs/steps.h"
-#include "jobs/undo-job.h"
 #include "remove.h"
 
 /* clang-format off */

@@ -5,11 +5,11 @@
  * them again. */
 
 #include "basic/error.h"
-#include "jobs/away.h"
-#include "jobs/cluster.h"
-#include "jobs/scripts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
+#include "jobs/recover/lost-host.h"
+#include "jobs/recover/undo-job.h"
 #include "jobs/steps.h"
-#include "jobs/undo-job.h"
 #include "remove.h"
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */

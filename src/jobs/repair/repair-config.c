@@ -3,9 +3,9 @@
 /* config.yaml becomes what the member list says: initial-cluster the voters, the state "new", as the vendor leaves
  * it. A running etcd reads neither again, so nothing is restarted. */
 
-#include "repair.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "repair.h"
 
 static const char *value_for(const Work *w, const Host *h, const char *id, const char *key) {
         return json_get_string(json_object_get(repair_find(w, id, h->address), "fix"), key);

@@ -6,9 +6,9 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "repair.h"
+#include "jobs/cluster/cluster.h"
 #include "jobs/steps.h"
+#include "repair.h"
 
 static uint64_t learner_of(const Work *w) {
         const char *id = json_get_string(json_object_get(repair_find(w, "dead-learner", NULL), "fix"), "member");

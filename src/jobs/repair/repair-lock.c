@@ -3,9 +3,9 @@
 /* Every host that takes part: its lock, also from a job that has ended and left it (which has it again where the repair
  * is undone), and a first snapshot, which the undo brings back. */
 
-#include "repair.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "repair.h"
 
 static int lock_host(Work *w, Host *h, json_t *plan, char **reterr) {
         const json_t *left = json_object_get(repair_find(w, "lock-left", h->address), "fix");

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "repair.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "repair.h"
 
 static int repair_owner_check(void *world, char **ret_why) {
         return repair_find(world, "data-owner", NULL) ? 1 : skip_step(ret_why, "every data directory is etcd's");

@@ -3,8 +3,8 @@
 /* The doctor once more: what it had found must be gone. The learner is removed only then; the locks are ours now. */
 
 #include "basic/error.h"
-#include "repair.h"
 #include "jobs/steps.h"
+#include "repair.h"
 
 static bool is_later(const char *id) {
         return streq(id, "dead-learner");

@@ -4,7 +4,7 @@
 /* What the steps of a repair (dhetcd doctor --fix) share. Its plan has this host, the voters that answer, and the hosts
  * that are repaired; all others are "lost": they have no part in it. */
 
-#include "doctor.h"
+#include "jobs/doctor/doctor.h"
 
 /* The findings that it fixes, [{ "id", "host", "fix" }], borrowed; remembered by repair-look. */
 const json_t *repair_list(const Work *w);

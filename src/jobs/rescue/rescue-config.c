@@ -4,9 +4,9 @@
  * has forgotten them already. */
 
 #include "basic/error.h"
-#include "rescue.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 static bool forces(const Work *w) {
         return !w->rescue.snapshot;

@@ -4,9 +4,9 @@
  * snapshot that is restored in its place. */
 
 #include "basic/error.h"
-#include "rescue.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 #define FILL_TIMEOUT (3600 * USEC_PER_SEC)
 

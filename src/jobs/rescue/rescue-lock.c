@@ -3,9 +3,9 @@
 /* This host's lock, from the stuck job that ends with the rescue; where the rescue is undone that job has it again.
  * Right after, the first snapshot: what the undo brings back. */
 
-#include "rescue.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 static int rescue_lock_apply(void *world, char **reterr) {
         Work *w = world;

@@ -3,9 +3,9 @@
 /* force-new-cluster is for one start: with it, every later start would throw out what was added meanwhile. */
 
 #include "basic/error.h"
-#include "rescue.h"
-#include "jobs/scripts.h"
+#include "jobs/hosts.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 static int rescue_release_check(void *world, char **reterr) {
         Work *w = world;

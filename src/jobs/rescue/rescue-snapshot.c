@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
+#include "basic/files/fs.h"
 #include "rescue.h"
 
 #define VERIFIED "snapshot" /* a note in the log: the SHA-256 of the one that rescue-look verified */

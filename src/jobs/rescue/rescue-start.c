@@ -6,9 +6,9 @@
 #include <systemd/sd-id128.h>
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "rescue.h"
+#include "jobs/cluster/cluster.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 /* Before etcd may be started: in which boot. */
 static int note_boot(Work *w, char **reterr) {

@@ -3,8 +3,8 @@
 /* etcd is stopped, and not started by a boot either: before rescue-start nobody may be answered from data that an undo
  * would take away again. */
 
-#include "rescue.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 static int rescue_stop_apply(void *world, char **reterr) {
         Work *w = world;

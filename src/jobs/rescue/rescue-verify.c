@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/error.h"
-#include "jobs/cluster.h"
-#include "rescue.h"
+#include "jobs/cluster/cluster.h"
 #include "jobs/steps.h"
+#include "rescue.h"
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */
 static int rescue_verify_apply(void *world, char **reterr) {

@@ -3,8 +3,8 @@
 
 /* What the steps of a rescue share. Its plan has one host, this one: the member that survived. */
 
+#include "jobs/cluster/quorum.h"
 #include "jobs/work.h"
-#include "jobs/quorum.h"
 
 /* A snapshot of etcd's data that a job of this host saved, or that was named. */
 typedef struct RescueSnapshot {
@@ -35,7 +35,7 @@ typedef struct RescueView {
         bool has_newest;
 } RescueView;
 
-/* rescue-tell.c: the plan, to the journal; what to do with the members that were lost. */
+/* rescue-report.c: the plan, to the journal; what to do with the members that were lost. */
 void rescue_tell_plan(Work *w, const RescueView *v);
 char *rescue_command(const Work *w); /* what really does it; caller frees */
 void rescue_tell_next(Work *w);

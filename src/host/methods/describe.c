@@ -1,0 +1,441 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Describe: the facts of this host. What cannot be found out is null or absent: a host may be new, half set up or
+ * broken, and says so in its facts instead of failing. */
+
+#include "host/method.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <systemd/sd-id128.h>
+
+#include "basic/config.h"
+#include "basic/files/digest.h"
+#include "basic/files/fs.h"
+#include "basic/files/untrusted-path.h"
+#include "basic/string-util.h"
+#include "bus/host-facts.h"
+#include "bus/names.h"
+#include "bus/unit-run.h"
+#include "bus/unit-state.h"
+#include "disk/data-directory.h"
+#include "disk/data-owner.h"
+#include "disk/data-path.h"
+#include "disk/lock-file.h"
+#include "disk/own-address.h"
+#include "disk/roots.h"
+#include "vendor/authorities.h"
+#include "vendor/vendor-scripts.h"
+#include "vendor/yaml/config-yaml.h"
+
+#define PROC_NET_SIZE_MAX (8U * 1024U * 1024U)
+#define DIRECTORIES_MAX 256U
+
+static json_t *string_or_null(const char *s) {
+        return (s ? json_string(s) : NULL) ?: json_null();
+}
+
+/* ---- the machine ---- */
+
+static void add_identity(json_t *facts) {
+        char text[SD_ID128_STRING_MAX], name[256] = "";
+        sd_id128_t id;
+
+        (void) gethostname(name, sizeof(name) - 1);
+        FACT(facts, version, json_string(DHETCD_VERSION));
+        FACT(facts, hostname, json_string(name));
+        FACT(facts, boot_id, sd_id128_get_boot(&id) < 0 ? NULL : json_string(sd_id128_to_string(id, text)));
+        FACT(facts, time_usec, json_integer((json_int_t) now_real()));
+}
+
+/* "  0: 0100007F:094B 00000000:0000 0A …": local address and port, remote ones, state; 0A is LISTEN. */
+static bool listens(const char *table, unsigned port) {
+        for (const char *line = strchr(table, '\n'); line; line = strchr(line + 1, '\n')) {
+                unsigned local, state;
+
+                if (sscanf(line + 1, " %*u: %*[0-9A-Fa-f]:%x %*[0-9A-Fa-f]:%*x %x", &local, &state) == 2 &&
+                    local == port && state == 0x0a)
+                        return true;
+        }
+        return false;
+}
+
+/* /proc files have no size, so read_file() does not read them. */
+static char *read_proc(const char *path) {
+        _cleanup_(fclosep) FILE *f = fopen(path, "re");
+        _cleanup_free_ char *text = NULL;
+        size_t size = 0, n = 0;
+
+        while (f && n < PROC_NET_SIZE_MAX) {
+                size_t got;
+
+                if (n + 4096 >= size) {
+                        char *grown = realloc(text, size = size * 2 + 16384);
+
+                        if (!grown)
+                                return NULL;
+                        text = grown;
+                }
+                got = fread(text + n, 1, 4096, f);
+                if (got == 0)
+                        break;
+                n += got;
+        }
+        if (text)
+                text[n] = '\0';
+        return TAKE_PTR(text);
+}
+
+static json_t *listening(void) {
+        static const unsigned ports[] = { DH_ETCD_CLIENT_PORT, DH_ETCD_PEER_PORT };
+        _cleanup_free_ char *four = read_proc("/proc/self/net/tcp"), *six = read_proc("/proc/self/net/tcp6");
+        json_t *list = json_array();
+
+        for (size_t i = 0; i < ELEMENTSOF(ports); i++)
+                if (listens(four ?: "", ports[i]) || listens(six ?: "", ports[i]))
+                        (void) json_array_append_new(list, json_integer(ports[i]));
+        return list;
+}
+
+/* Of the file system that the path is on, or would be. */
+static json_t *free_bytes(const char *path) {
+        _cleanup_free_ char *at = strdup(path);
+        struct statvfs s;
+        char *slash;
+
+        while (at && statvfs(at, &s) < 0) {
+                slash = strrchr(at, '/');
+                if (errno != ENOENT || !slash || slash == at)
+                        return json_null();
+                *slash = '\0';
+        }
+        return at ? json_integer((json_int_t) s.f_bavail * (json_int_t) s.f_frsize) : json_null();
+}
+
+/* ---- the vendor's files ---- */
+
+static void add_scripts(json_t *facts) {
+        _cleanup_free_ char *refused = NULL;
+
+        FACT(facts, vendor_scripts,
+             json_pack("{sb sb sb sb}", "config_generator.sh", access(DH_CONFIG_GENERATOR, X_OK) >= 0,
+                       "config_packager.sh", access(DH_CONFIG_PACKAGER, X_OK) >= 0, "enable_dh_etcd_systemd.sh",
+                       access(DH_ENABLE_SYSTEMD, X_OK) >= 0, "dh_users", access(DH_USERS_FILE, R_OK) >= 0));
+        if (vendor_scripts_check(&refused) < 0)
+                FACT(facts, vendor_scripts_refused, string_or_null(refused));
+}
+
+/* The last part of what the link "latest" leads to. */
+static json_t *cluster_id(void) {
+        char link[PATH_MAX];
+        ssize_t n = readlink(DH_ETCD_LATEST, link, sizeof(link) - 1);
+        const char *slash;
+
+        if (n <= 0)
+                return NULL;
+        while (n > 1 && link[n - 1] == '/')
+                n--;
+        link[n] = '\0';
+        slash = strrchr(link, '/');
+        return json_string(slash ? slash + 1 : link);
+}
+
+static json_t *package_digest(void) {
+        char hex[DIGEST_HEX_SIZE];
+
+        return digest_file(DH_PACKAGE, hex) < 0 ? json_null() : json_string(hex);
+}
+
+/* ---- the configuration ---- */
+
+static void add_config_yaml(json_t *facts, const ConfigYaml *c) {
+        _cleanup_free_ char *text = NULL;
+        json_t *settings = NULL;
+        size_t size;
+
+        FACT(facts, config.name, string_or_null(c->name));
+        FACT(facts, config.wal_dir, string_or_null(c->wal_dir));
+        FACT(facts, config.initial_cluster, string_or_null(c->initial_cluster));
+        FACT(facts, config.initial_cluster_state, string_or_null(c->initial_cluster_state));
+        FACT(facts, config.initial_cluster_token, string_or_null(c->initial_cluster_token));
+        FACT(facts, config.initial_advertise_peer_urls, string_or_null(c->initial_advertise_peer_urls));
+        FACT(facts, config.advertise_client_urls, string_or_null(c->advertise_client_urls));
+        FACT(facts, config.strict_reconfig_check, json_boolean(c->strict_reconfig_check));
+        FACT(facts, config.force_new_cluster, json_boolean(c->force_new_cluster));
+        if (untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, NULL) >= 0 &&
+            config_yaml_shared_settings(text, size, &settings, NULL) >= 0)
+                FACT(facts, config.settings, settings);
+}
+
+static void add_authorities_of(char **pem, const char *path) {
+        _cleanup_free_ char *text = NULL, *found = NULL, *missing = NULL, *joined = NULL;
+
+        if (!path || untrusted_path_read(path, PEM_SIZE_MAX, &text, NULL, NULL) < 0 ||
+            authorities_of(text, &found, NULL) < 0 || authorities_missing(*pem, found, &missing, NULL) < 0)
+                return;
+        joined = format("%s%s", *pem, missing);
+        if (joined) {
+                free(*pem);
+                *pem = TAKE_PTR(joined);
+        }
+}
+
+static void add_certificate(json_t *list, const char *path) {
+        _cleanup_free_ char *text = NULL;
+        uint64_t from, until;
+
+        if (path && untrusted_path_read(path, PEM_SIZE_MAX, &text, NULL, NULL) >= 0 &&
+            certificate_validity(text, &from, &until, NULL) >= 0)
+                (void) json_array_append_new(list, json_pack("{ss sI sI}", "file", path, "not_before_usec",
+                                                             (json_int_t) from, "not_after_usec", (json_int_t) until));
+}
+
+json_t *certificate_facts(const char *of_peers, const char *of_clients) {
+        json_t *list = json_array();
+
+        add_certificate(list, of_peers);
+        if (!streq(of_peers, of_clients))
+                add_certificate(list, of_clients);
+        return list;
+}
+
+static void add_trust(json_t *facts, const ConfigYaml *c) {
+        _cleanup_free_ char *pem = strdup("");
+
+        if (c && pem) {
+                add_authorities_of(&pem, c->peer.trusted_ca_file);
+                add_authorities_of(&pem, c->client.trusted_ca_file);
+        }
+        FACT(facts, authorities, json_string(pem ?: ""));
+        FACT(facts, certificates, certificate_facts(c ? c->peer.cert_file : NULL, c ? c->client.cert_file : NULL));
+}
+
+typedef struct Content {
+        uint64_t bytes;
+        char *link; /* the last one that was found */
+} Content;
+
+static int add_entry(int fd, const char *path, const struct stat *st, void *userdata) {
+        Content *c = userdata;
+
+        c->bytes += S_ISREG(st->st_mode) ? (uint64_t) st->st_blocks * 512 : 0;
+        if (S_ISLNK(st->st_mode)) {
+                free(c->link);
+                c->link = strdup(path);
+        }
+        return 0;
+}
+
+static void add_data_directory(json_t *facts, const ConfigYaml *c) {
+        const char *path = c ? c->data_dir : NULL;
+        DataDirectoryState state = DATA_DIRECTORY_ABSENT;
+        _cleanup_free_ char *real = NULL, *refused = NULL, *data = NULL;
+        Content content = {};
+
+        if (data_path_find_configured(path ?: DH_ETCD_DATA_PARENT "/ID", &real, &refused) >= 0)
+                (void) (data_path_check_writable(real, &refused) < 0);
+        if (path && data_directory_state(path, &state, NULL) >= 0 && untrusted_path_resolve(path, &data, NULL) >= 0)
+                (void) (data_owner_each(data, add_entry, &content, NULL) < 0); /* then what was found so far */
+        FACT(facts, data_directory.path, string_or_null(path));
+        FACT(facts, data_directory.refused, string_or_null(refused));
+        FACT(facts, data_directory.state, json_string(data_directory_state_to_string(state)));
+        FACT(facts, data_directory.link, string_or_null(content.link));
+        FACT(facts, data_directory.used_bytes, json_integer((json_int_t) content.bytes));
+        FACT(facts, data_directory.free_bytes, free_bytes(path ?: DH_ETCD_DATA_PARENT));
+        free(content.link);
+}
+
+/* The data directories of all clusters this host ever was in: a new node has no config.yaml yet that would name its
+ * own. */
+static json_t *data_directories(void) {
+        _cleanup_(closedirp) DIR *d = opendir(DH_ETCD_DATA_PARENT);
+        json_t *list = json_object();
+        struct dirent *e;
+
+        while (d && (e = readdir(d)) && json_object_size(list) < DIRECTORIES_MAX) {
+                _cleanup_free_ char *path = format("%s/%s", DH_ETCD_DATA_PARENT, e->d_name);
+                DataDirectoryState state;
+
+                if (e->d_name[0] != '.' && path && data_directory_state(path, &state, NULL) >= 0)
+                        (void) json_object_set_new(list, e->d_name,
+                                                   json_pack("{ss so}", "state", data_directory_state_to_string(state),
+                                                             "free_bytes", free_bytes(path)));
+        }
+        return list;
+}
+
+/* Somebody has changed data-dir and not restarted etcd: the next start would begin with other data, or with none. */
+static void add_obstacles(json_t *facts, const ConfigYaml *c, const UnitState *unit) {
+        json_t *obstacles = host_obstacles();
+
+        if (c && c->data_dir && streq(unit->active_state, "active") && !data_directory_runs(c->data_dir))
+                (void) json_array_append_new(obstacles,
+                                             json_sprintf("etcd runs, but not on %s, the data-dir of %s. Set it back, "
+                                                          "or restart etcd and see that it has its data",
+                                                          c->data_dir, DH_ETCD_CONFIG));
+        FACT(facts, obstacles, obstacles);
+}
+
+static void add_config(json_t *facts, const UnitState *unit) {
+        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r = config_yaml_read(DH_ETCD_CONFIG, &c, &why);
+
+        FACT(facts, has_config, json_boolean(r >= 0));
+        if (r >= 0)
+                add_config_yaml(facts, c);
+        else if (r != -ENOENT)
+                FACT(facts, config_error, json_string(why ?: strerror(-r)));
+        add_trust(facts, c);
+        add_data_directory(facts, c);
+        add_obstacles(facts, c, unit);
+        FACT(facts, data_directories, data_directories());
+        FACT(facts, data_parent_free_bytes, free_bytes(DH_ETCD_DATA_PARENT));
+}
+
+/* ---- a proxy ---- */
+
+/* etcd, being written in Go, sends what it says to other members to the proxy that HTTPS_PROXY names, unless NO_PROXY
+ * names the member. */
+
+#define UNIT_FILE "/etc/systemd/system/" DH_ETCD_UNIT
+#define DROP_INS UNIT_FILE ".d"
+#define FILE_SIZE_MAX 65536U
+
+typedef struct Proxy {
+        bool set;
+        char *exempt;
+} Proxy;
+
+/* "NAME=VALUE"; a later one counts. */
+static void assign(Proxy *p, const char *assignment) {
+        const char *equals = strchr(assignment, '=');
+        size_t n = equals ? (size_t) (equals - assignment) : 0;
+
+        if (n == strlen("https_proxy") && strncasecmp(assignment, "https_proxy", n) == 0)
+                p->set = equals[1] != '\0';
+        if (n == strlen("no_proxy") && strncasecmp(assignment, "no_proxy", n) == 0) {
+                free(p->exempt);
+                p->exempt = strdup(equals + 1);
+        }
+}
+
+/* They may stand around an assignment, or around its value. */
+static void drop_quotes(char *s) {
+        char *to = s;
+
+        for (; *s; s++)
+                if (*s != '"' && *s != '\'')
+                        *to++ = *s;
+        *to = '\0';
+}
+
+/* What EnvironmentFile= names: NAME=VALUE, a line each. */
+static void assign_from_environment_file(Proxy *p, const char *path) {
+        _cleanup_free_ char *text = NULL;
+        char *lines = NULL;
+
+        if (read_file(path + (*path == '-'), FILE_SIZE_MAX, true, &text, NULL) < 0)
+                return;
+        drop_quotes(text);
+        for (char *line = strtok_r(text, "\n", &lines); line; line = strtok_r(NULL, "\n", &lines))
+                assign(p, line + strspn(line, " \t"));
+}
+
+/* A unit file or a drop-in. Of a loaded unit systemd has told what is in Environment=. */
+static void assign_from_file(Proxy *p, const char *path, bool loaded) {
+        static const char variables[] = "Environment=", file[] = "EnvironmentFile=";
+        _cleanup_free_ char *text = NULL;
+        char *lines = NULL;
+
+        if (read_file(path, FILE_SIZE_MAX, true, &text, NULL) < 0)
+                return;
+        for (char *line = strtok_r(text, "\n", &lines); line; line = strtok_r(NULL, "\n", &lines)) {
+                char *words = NULL;
+
+                line += strspn(line, " \t");
+                if (strncmp(line, file, strlen(file)) == 0)
+                        assign_from_environment_file(p, line + strlen(file));
+                if (loaded || strncmp(line, variables, strlen(variables)) != 0)
+                        continue;
+                line += strlen(variables);
+                drop_quotes(line);
+                for (char *word = strtok_r(line, " \t", &words); word; word = strtok_r(NULL, " \t", &words))
+                        assign(p, word);
+        }
+}
+
+/* systemd reads drop-ins only once there is a unit file, which a new host gets later. */
+static void assign_from_drop_ins(Proxy *p, bool loaded) {
+        _cleanup_(closedirp) DIR *d = opendir(DROP_INS);
+        struct dirent *e;
+
+        while (d && (e = readdir(d))) {
+                _cleanup_free_ char *path = format("%s/%s", DROP_INS, e->d_name);
+                const char *dot = strrchr(e->d_name, '.');
+
+                if (path && streq(dot, ".conf"))
+                        assign_from_file(p, path, loaded);
+        }
+}
+
+/* Not which proxy it is: its URL may hold a password. */
+static void add_proxy(json_t *facts, const UnitState *unit) {
+        Proxy p = {};
+
+        /* What systemd sets for all services, it has set for this one. */
+        STRV_FOREACH (e, environ)
+                assign(&p, *e);
+        STRV_FOREACH (e, unit->environment)
+                assign(&p, *e);
+        assign_from_file(&p, UNIT_FILE, streq(unit->load_state, "loaded"));
+        assign_from_drop_ins(&p, streq(unit->load_state, "loaded"));
+        if (p.set)
+                FACT(facts, proxy.exempt, json_string(p.exempt ?: ""));
+        free(p.exempt);
+}
+
+/* ---- ourselves ---- */
+
+static void add_lock(json_t *facts) {
+        _cleanup_(host_lock_done) HostLock lock = {};
+
+        if (host_lock_read(&lock, NULL) <= 0)
+                return;
+        FACT(facts, lock.job, json_string(lock.job));
+        FACT(facts, lock.holder, json_string(lock.holder));
+}
+
+static void add_unit(json_t *facts, const UnitState *u) {
+        FACT(facts, unit.load_state, json_string(u->load_state));
+        FACT(facts, unit.active_state, json_string(u->active_state));
+        FACT(facts, unit.sub_state, json_string(u->sub_state));
+        FACT(facts, unit.unit_file_state, json_string(u->unit_file_state));
+        FACT(facts, unit.invocation_id, json_string(u->invocation_id));
+        FACT(facts, unit.job, json_boolean(u->job != 0));
+}
+
+int describe_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+
+        if (r < 0)
+                return r;
+        *ret = json_object();
+        if (!*ret)
+                return -ENOMEM;
+        add_identity(*ret);
+        FACT(*ret, addresses, host_addresses());
+        add_scripts(*ret);
+        FACT(*ret, cluster_id, cluster_id());
+        add_config(*ret, &unit);
+        FACT(*ret, state_free_bytes, free_bytes(DHETCD_STATE_DIR));
+        add_unit(*ret, &unit);
+        add_proxy(*ret, &unit);
+        FACT(*ret, package_digest, package_digest());
+        FACT(*ret, listening, listening());
+        add_lock(*ret);
+        return 0;
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Examine: Describe's facts, and what only a doctor asks for: the newest lines of dh-etcd, the jobs of this host that
+ * have not ended, whom the data directory belongs to, what the root client lacks. */
+
+#include <pwd.h>
+#include <sys/stat.h>
+
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+#include "basic/files/untrusted-path.h"
+#include "basic/job-kind.h"
+#include "basic/string-util.h"
+#include "bus/host-facts.h"
+#include "bus/journal.h"
+#include "bus/names.h"
+#include "disk/data-owner.h"
+#include "host/method.h"
+#include "vendor/authorities.h"
+#include "vendor/yaml/config-yaml.h"
+
+#define JOURNAL_LINES 300U
+#define JOURNAL_USEC (24 * 3600 * USEC_PER_SEC)
+#define OWNERS_MAX 16U
+#define JOBS_MAX 64U
+
+static json_t *journal(void) {
+        _cleanup_strv_ char **lines = NULL;
+
+        if (journal_read_unit(DH_ETCD_UNIT, now_real() - JOURNAL_USEC, JOURNAL_LINES, &lines) < 0)
+                return json_array();
+        return json_from_strv(lines);
+}
+
+static json_t *job_facts(const char *id) {
+        _cleanup_free_ char *path = format("%s/%s/job.json", DHETCD_JOBS_DIR, id);
+        _cleanup_json_ json_t *job = NULL;
+
+        (void) (json_file_read(path, &job, NULL) < 0);
+        return json_pack("{ss ss ss}", "job", id, "state", json_get_string(job, "state") ?: "unreadable", "text",
+                         json_get_string(job, "text") ?: "");
+}
+
+static json_t *open_jobs(void) {
+        _cleanup_(closedirp) DIR *d = opendir(DHETCD_JOBS_DIR);
+        json_t *list = json_array();
+        struct dirent *e;
+
+        while (d && (e = readdir(d)) && json_array_size(list) < JOBS_MAX) {
+                _cleanup_free_ char *open = format("%s/%s/open", DHETCD_JOBS_DIR, e->d_name),
+                                    *away = format("%s/%s/" JOB_AWAY_FILE, DHETCD_JOBS_DIR, e->d_name);
+
+                if (job_id_is_valid(e->d_name) && open && away && (path_exists(open) > 0 || path_exists(away) > 0))
+                        (void) json_array_append_new(list, job_facts(e->d_name));
+        }
+        return list;
+}
+
+/* ---- the data directory ---- */
+
+/* One entry of each owner is enough. */
+static int add_owner(int fd, const char *path, const struct stat *st, void *userdata) {
+        json_t *list = userdata, *owner;
+        size_t i;
+
+        json_array_foreach (list, i, owner)
+                if (*path && json_get_integer(owner, "uid", -1) == (json_int_t) st->st_uid &&
+                    json_get_integer(owner, "gid", -1) == (json_int_t) st->st_gid)
+                        return 0;
+        if (json_array_size(list) < OWNERS_MAX)
+                (void) json_array_append_new(list, json_pack("{ss sI sI}", "path", path, "uid", (json_int_t) st->st_uid,
+                                                             "gid", (json_int_t) st->st_gid));
+        return 0;
+}
+
+static json_t *data_owners(const ConfigYaml *c) {
+        _cleanup_free_ char *real = NULL;
+        json_t *list = json_array();
+
+        if (c && c->data_dir && untrusted_path_resolve(c->data_dir, &real, NULL) >= 0)
+                (void) (data_owner_each(real, add_owner, list, NULL) < 0); /* then what was found so far */
+        return list;
+}
+
+static void add_data_parent(json_t *facts) {
+        struct stat st;
+
+        if (stat(DH_ETCD_DATA_PARENT, &st) < 0)
+                return;
+        FACT(facts, data_parent.uid, json_integer((json_int_t) st.st_uid));
+        FACT(facts, data_parent.gid, json_integer((json_int_t) st.st_gid));
+}
+
+/* Of a user of this host alone: a name service may wait for a network, and we may not. */
+static json_t *etcd_uid(void) {
+        _cleanup_(fclosep) FILE *f = fopen("/etc/passwd", "re");
+        const struct passwd *p;
+
+        while (f && (p = fgetpwent(f)))
+                if (streq(p->pw_name, "etcd"))
+                        return json_integer((json_int_t) p->pw_uid);
+        return json_null();
+}
+
+/* ---- the rest ---- */
+
+static json_t *root_client_lacks(void) {
+        static const char *const files[] = { "endpoints", "user", "password" };
+        json_t *list = json_array();
+
+        for (size_t i = 0; i < ELEMENTSOF(files); i++) {
+                _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, files[i]);
+
+                if (path && path_exists(path) <= 0)
+                        (void) json_array_append_new(list, json_string(files[i]));
+        }
+        return list;
+}
+
+int examine_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        int r = describe_run(c, ret, reterr);
+
+        if (r < 0)
+                return r;
+        if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
+                config = NULL;
+        FACT(*ret, journal, journal());
+        FACT(*ret, open_jobs, open_jobs());
+        FACT(*ret, data_owners, data_owners(config));
+        add_data_parent(*ret);
+        FACT(*ret, etcd_uid, etcd_uid());
+        FACT(*ret, root_client_lacks, root_client_lacks());
+        FACT(*ret, authority_files,
+             certificate_facts(config ? config->peer.trusted_ca_file : NULL,
+                               config ? config->client.trusted_ca_file : NULL));
+        return 0;
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* ManageUnit: dh-etcd.service through systemd's own interface, and nothing but it. */
+
+#include "manage-unit.h"
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/string-util.h"
+#include "bus/journal.h"
+#include "bus/names.h"
+#include "bus/unit-run.h"
+#include "bus/unit-state.h"
+#include "host/stop.h"
+#include "host/unit-files.h"
+
+#define UNIT_DIR "/etc/systemd/system"
+#define LINES_MAX 8U
+#define LINE_SIZE 240U /* in a message; the journal has all of it */
+#define LATE_LINES_NSEC 300000000
+
+typedef struct Verb {
+        const char *name, *past;
+        const char *method; /* NULL: it changes unit files */
+        bool starts;        /* the unit must be there */
+} Verb;
+
+static const Verb verbs[] = {
+        { "start", "started", "StartUnit", true },       { "stop", "stopped", "StopUnit", false },
+        { "restart", "restarted", "RestartUnit", true }, { "enable", "enabled", NULL, true },
+        { "disable", "disabled", NULL, false },
+};
+
+static const Verb *find_verb(const char *name) {
+        for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
+                if (streq(verbs[i].name, name))
+                        return verbs + i;
+        return NULL;
+}
+
+/* At a character's beginning. */
+static void cut(char *line) {
+        size_t n = LINE_SIZE;
+
+        if (strlen(line) <= n)
+                return;
+        while (n > 0 && ((unsigned char) line[n] & 0xc0) == 0x80)
+                n--;
+        line[n] = '\0';
+}
+
+static int fail_with_lines(const Verb *v, uint64_t begun, int error, const char *why, char **reterr) {
+        _cleanup_strv_ char **lines = NULL;
+        _cleanup_free_ char *text = NULL;
+
+        (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
+        if (journal_read_unit(DH_ETCD_UNIT, begun, LINES_MAX, &lines) >= 0 && lines) {
+                STRV_FOREACH (line, lines)
+                        cut(*line);
+                text = strv_join(lines, " | ");
+        }
+        return fail(reterr, -EIO, "%s failed: %s. Last lines: %s | See: journalctl -u dh-etcd", v->name,
+                    error_text(why, error), text ?: "none");
+}
+
+/* A unit that failed too often would not be started, and one that was stopped is not to be listed as failed. Where it
+ * did not fail this is an error that says nothing. */
+static void reset_failed(const Call *c) {
+        (void) sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ResetFailedUnit", NULL, NULL,
+                                  "s", DH_ETCD_UNIT);
+}
+
+/* systemd does not sync the links that it makes and removes; with the last one its folder goes. */
+static int sync_links(char **reterr) {
+        int r = fsync_path(UNIT_DIR "/multi-user.target.wants");
+
+        if (r >= 0 || r == -ENOENT)
+                r = fsync_path(UNIT_DIR);
+        return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", UNIT_DIR, strerror(-r)) : 0;
+}
+
+static int do_verb(const Call *c, const Verb *v, uint64_t timeout, char **reterr) {
+        int r;
+
+        if (!v->method)
+                return unit_run_enable(c->bus, v->starts, DH_ETCD_UNIT, timeout, reterr);
+        if (v->starts)
+                reset_failed(c);
+        r = unit_run_verb(c->bus, v->method, DH_ETCD_UNIT, timeout, reterr);
+        if (r >= 0 && !v->starts)
+                reset_failed(c);
+        return r;
+}
+
+int manage_unit(const Call *c, const char *verb, uint64_t timeout, char **reterr) {
+        const Verb *v = find_verb(verb);
+        _cleanup_(unit_state_done) UnitState unit = {};
+        _cleanup_free_ char *why = NULL;
+        uint64_t begun = now_real();
+        int r;
+
+        if (!v)
+                return fail(reterr, -EINVAL, "'%s' is none of start, stop, restart, enable, disable",
+                            SHORT(verb ?: ""));
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (v->starts && streq(unit.load_state, "not-found"))
+                return fail(reterr, -ENOENT, "there is no %s on this host; run %s there", DH_ETCD_UNIT,
+                            DH_ENABLE_SYSTEMD);
+        if (streq(v->name, "start") && streq(unit.active_state, "active"))
+                return 0;
+        if (streq(v->name, "stop")) /* what is still at work for the job would start it again */
+                r = stop_calls(c, reterr);
+        if (r >= 0 && !v->method)
+                r = unit_files_begin(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = do_verb(c, v, timeout, &why);
+        if (r == -ENOENT && !v->starts) /* where there is no unit, it neither runs nor is it enabled */
+                r = 0;
+        if (r < 0)
+                return fail_with_lines(v, begun, r, why, reterr);
+        if (!v->method)
+                r = sync_links(reterr);
+        if (r >= 0 && !v->method)
+                r = unit_files_end(c, reterr);
+        if (r >= 0)
+                call_event(c, EVENT_UNIT_CHANGED, LOG_INFO, "%s was %s", DH_ETCD_UNIT, v->past);
+        return r;
+}
+
+int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
+        return manage_unit(c, call_string(c, "verb"), call_timeout(c), reterr);
+}

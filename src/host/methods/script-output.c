@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* ScriptOutput: what a vendor's script printed, read back from this host's journal. */
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/string-util.h"
+#include "bus/journal.h"
+#include "bus/names.h"
+#include "host/method.h"
+#include "host/request.h"
+
+#define LINES_MAX 499U /* and one line for what is left out */
+#define LATE_LINES_NSEC 50000000
+#define LATE_LINES_ROUNDS 40U /* at most */
+#define LATE_LINES_QUIET 3U   /* so many rounds without a new line: that was all */
+#define LATE_LINES_NONE 30U   /* so many without any: it wrote nothing, or journald is far behind */
+
+/* The journal may get the last lines after systemd has seen the end of the script. */
+static int read_lines(const char *unit, char ***ret, size_t *ret_earlier, char **reterr) {
+        unsigned quiet = 0;
+        size_t total = 0;
+
+        for (unsigned i = 0; i < LATE_LINES_ROUNDS && quiet < (total > 0 ? LATE_LINES_QUIET : LATE_LINES_NONE); i++) {
+                size_t before = total;
+                int r;
+
+                if (i > 0)
+                        (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
+                strv_free(TAKE_PTR(*ret));
+                r = journal_read_output(unit, LINES_MAX, ret, ret_earlier);
+                if (r < 0)
+                        return fail(reterr, r, "the journal cannot be read: %s", strerror(-r));
+                total = strv_length(*ret) + *ret_earlier;
+                quiet = total == before ? quiet + 1 : 0;
+        }
+        return 0;
+}
+
+int script_output_run(const Call *c, json_t **ret, char **reterr) {
+        const char *script = call_string(c, "script") ?: "";
+        const char *method = streq(script, "generate")                ? "Generate"
+                             : streq(script, "enable")                ? "Enable"
+                             : strncmp(script, "unpackage-", 10) == 0 ? "Unpack"
+                                                                      : NULL;
+        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, script);
+        _cleanup_(method_files_done) MethodFiles files = {};
+        _cleanup_json_ json_t *list = json_array();
+        _cleanup_strv_ char **lines = NULL;
+        size_t earlier = 0;
+        int r;
+
+        if (!method)
+                return fail(reterr, -EINVAL, "'%s' is no script that is run here", SHORT(script));
+        r = method_files(c->job, c->step, method, &files);
+        if (r >= 0 &&
+            path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
+                r = read_lines(unit, &lines, &earlier, reterr);
+        if (r < 0)
+                return r;
+        if (earlier > 0)
+                (void) json_array_append_new(
+                        list,
+                        json_sprintf("%s%zu earlier line%s only in the journal of %s; see there: journalctl -u %s",
+                                     earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
+                                     earlier == 1 ? " is" : "s are", c->address, unit));
+        STRV_FOREACH (line, lines)
+                (void) json_array_append_new(list, json_string(*line));
+        *ret = json_pack("{sO}", "lines", list);
+        return *ret ? 0 : -ENOMEM;
+}

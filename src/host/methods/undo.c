@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Undo: all that this job has changed here since its first snapshot is as it was. What somebody else has changed
+ * meanwhile stays as it is, and is told. */
+
+#include "basic/error.h"
+#include "basic/string-util.h"
+#include "bus/names.h"
+#include "bus/unit-run.h"
+#include "bus/unit-state.h"
+#include "disk/roots.h"
+#include "host/places.h"
+#include "host/request.h"
+#include "host/stage.h"
+#include "host/stop.h"
+#include "host/unit-files.h"
+#include "manage-unit.h"
+#include "own-data.h"
+#include "take-snapshot.h"
+#include "txn/snapshot.h"
+
+#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
+#define START_PATIENCE (10 * USEC_PER_SEC) /* without a quorum etcd is never ready: it is enough that it has begun */
+
+/* etcd must not run, nor be listed as failed, where it did not run before; nor run while its data is moved. */
+static int stop_etcd(const Call *c, bool was_active, bool data_was_moved, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+
+        if (r < 0 || (was_active && !data_was_moved))
+                return r;
+        if (!unit_runs(&unit) && !unit_has_processes(&unit) && !streq(unit.active_state, "failed"))
+                return 0;
+        return manage_unit(c, "stop", call_timeout(c), reterr);
+}
+
+/* A member that did not come up after a restart, or was stopped, is started. */
+static int start_etcd(const Call *c, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        _cleanup_free_ char *why = NULL;
+        int r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr), k;
+
+        if (r < 0 || unit_runs(&unit))
+                return r;
+        k = manage_unit(c, "start", START_PATIENCE, &why);
+        unit_state_done(&unit);
+        unit = (UnitState){};
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        return r < 0 || k >= 0 || unit_runs(&unit) ? r : fail(reterr, k, "%s", error_text(why, k));
+}
+
+/* What each step has made, the newest first. The number of files changed. */
+static int undo_files(const Call *c, char **reterr) {
+        _cleanup_free_ char *dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
+        _cleanup_strv_ char **made = NULL, **kept = NULL;
+        int r = unit_files_end_all(c, reterr), changed = 0;
+
+        if (r >= 0)
+                r = dir ? snapshot_list(dir, /* made= */ true, &made, reterr) : -ENOMEM;
+        STRV_FOREACH (path, made) {
+                if (r >= 0)
+                        r = snapshot_undo(*path, &kept, reterr);
+                changed += r > 0 ? r : 0;
+        }
+        stage_tell_kept(c, kept);
+        return r < 0 ? r : changed;
+}
+
+/* Also where an earlier call was cut short after it had restored the files. */
+static bool needs_reload(const Call *c) {
+        _cleanup_free_ char *path = NULL;
+        int stale;
+
+        return sd_bus_path_encode(SYSTEMD_PATH "/unit", DH_ETCD_UNIT, &path) < 0 ||
+               sd_bus_get_property_trivial(c->bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Unit",
+                                           "NeedDaemonReload", NULL, 'b', &stale) < 0 ||
+               stale;
+}
+
+/* A boot at any moment finds etcd enabled only with the right data: a member's data is back before its files, and the
+ * files of a node that was none before its data. */
+static int undo_files_and_data(const Call *c, const json_t *places, bool was_active, bool data_was_moved,
+                               char **reterr) {
+        int r = 0, changed = 0;
+
+        if (data_was_moved && was_active)
+                r = changed = places_restore(c, places, reterr);
+        if (r >= 0)
+                r = undo_files(c, reterr);
+        CALL_FAILPOINT(c, "restored");
+        changed = changed > 0 || r > 0;
+        if (r >= 0 && data_was_moved && !was_active)
+                r = places_restore(c, places, reterr);
+        return r < 0 ? r : changed || r > 0;
+}
+
+static int undo_all(const Call *c, const json_t *before, bool data_was_moved, char **reterr) {
+        char unit_files[DIGEST_HEX_SIZE] = "", now[DIGEST_HEX_SIZE] = "";
+        bool was_active = streq(json_get_string(before, "active"), "active");
+        int r = stop_etcd(c, was_active, data_was_moved, reterr), changed = 0;
+
+        CALL_FAILPOINT(c, "stopped");
+        if (r >= 0) {
+                (void) (snapshot_digest_now(host_unit_files, unit_files, NULL) < 0);
+                r = changed =
+                        undo_files_and_data(c, json_object_get(before, "places"), was_active, data_was_moved, reterr);
+        }
+        if (r >= 0)
+                r = owners_restore(c, reterr);
+        changed = changed || r > 0;
+        if (r >= 0 &&
+            (snapshot_digest_now(host_unit_files, now, NULL) < 0 || !streq(unit_files, now) || needs_reload(c))) {
+                r = unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r,
+                                           "the files are restored, but systemd did not read its unit files again");
+        }
+        if (r >= 0 && was_active)
+                r = start_etcd(c, reterr);
+        return r < 0 ? r : changed;
+}
+
+/* The proof of it. Files are proved where they are restored: one that somebody else has changed stays as it is. */
+static int check(const Call *c, const json_t *before, bool data_was_moved, char **reterr) {
+        bool ran = streq(json_get_string(before, "active"), "active");
+        _cleanup_(unit_state_done) UnitState unit = {};
+        _cleanup_json_ json_t *list = json_array();
+        int r = list ? unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr) : -ENOMEM;
+
+        if (r >= 0 && unit_runs(&unit) != ran)
+                return fail(reterr, -EUCLEAN, "this host is not as it was: %s %s", DH_ETCD_UNIT,
+                            ran ? "does not run" : "runs");
+        if (r >= 0 && data_was_moved)
+                r = places_compare(json_object_get(before, "places"), list);
+        if (r < 0 || json_array_size(list) == 0)
+                return r;
+        return fail(reterr, -EUCLEAN, "this host is not as it was: %s", json_string_value(json_array_get(list, 0)));
+}
+
+/* 1: something was changed. */
+static int undo_since(const Call *c, const char *first, char **reterr) {
+        int moved = places_any_prepared(c, reterr), r = moved, changed = 0;
+        _cleanup_json_ json_t *before = NULL;
+
+        if (r >= 0)
+                r = read_snapshot_note(first, &before, reterr);
+        if (r >= 0)
+                r = changed = undo_all(c, before, moved > 0, reterr);
+        if (r >= 0)
+                r = check(c, before, moved > 0, reterr);
+        if (r >= 0)
+                r = call_forget_notes(c, reterr); /* what is done there from now on is not this job's */
+        return r < 0 ? r : changed > 0;
+}
+
+int undo_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_free_ char *first = NULL;
+        int r = stop_calls(c, reterr);
+
+        if (r < 0)
+                return r;
+        r = first_snapshot(c, &first, reterr);
+        if (r >= 0)
+                r = undo_since(c, first, reterr);
+        else if (r == -ENOENT) /* nothing was changed */
+                r = 0;
+        if (r < 0)
+                return r;
+        if (r > 0)
+                call_event(c, EVENT_HOST_RESTORED, LOG_NOTICE, "This host is as it was before the job");
+        *ret = json_pack("{sb}", "changed", r > 0);
+        return *ret ? 0 : -ENOMEM;
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Unpack: the delivered package becomes the configuration of a new node. The vendor's scripts unpack it to copies;
+ * there it is looked at, since a script that says it succeeded may have done half of its work, and config.yaml gets
+ * what this cluster has of its own. */
+
+#include "basic/error.h"
+#include "basic/string-util.h"
+#include "bus/names.h"
+#include "host/edit-config.h"
+#include "host/request.h"
+#include "host/script.h"
+#include "vendor/package.h"
+#include "vendor/unpacked.h"
+#include "vendor/yaml/config-yaml.h"
+
+static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, char **reterr) {
+        _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir);
+        static const char program[] = DH_CONFIG_PACKAGER;
+        const char *const argv[] = { program, "etcd", action, number, NULL };
+
+        if (!folder)
+                return -ENOMEM;
+        return script_run(c, &(Script){ .name = action, .argv = argv, .directory = folder, .stage = stage }, reterr);
+}
+
+/* What etcd itself could not read. */
+static int check_etcd_files(const Call *c, const Stage *s, char ***list, char **reterr) {
+        static const char config_path[] = DH_ETCD_CONFIG;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_free_ char *path = NULL;
+        int r;
+
+        r = stage_path(s, config_path, &path, reterr);
+        if (r >= 0)
+                r = config_yaml_read(path, &config, reterr);
+        if (r >= 0 && c->admin.has_etcd) {
+                const char *const paths[] = { config_path,
+                                              config->client.cert_file,
+                                              config->client.key_file,
+                                              config->client.trusted_ca_file,
+                                              config->peer.cert_file,
+                                              config->peer.key_file,
+                                              config->peer.trusted_ca_file };
+
+                for (size_t i = 0; i < ELEMENTSOF(paths) && r >= 0; i++) {
+                        _cleanup_free_ char *copy = NULL, *top = NULL;
+
+                        if (!paths[i])
+                                continue;
+                        r = stage_path(s, paths[i], &copy, reterr);
+                        if (r < 0)
+                                return r;
+                        /* What is above the root is the host's own. */
+                        STRV_FOREACH (root, s->roots)
+                                if (!top && strncmp(copy + strlen(s->copies), *root, strlen(*root)) == 0)
+                                        top = format("%s%s", s->copies, *root);
+                        r = top ? unpacked_check_readable(copy, top, c->admin.etcd_uid, list) : -ENOMEM;
+                }
+        }
+        return r;
+}
+
+static int check(const Call *c, const Stage *s, const char *package, char **reterr) {
+        _cleanup_free_ char *clients = NULL, *text = NULL, *why = NULL;
+        _cleanup_strv_ char **list = NULL;
+        int r;
+
+        r = stage_path(s, DH_CLIENT_DIR, &clients, &why);
+        if (r >= 0)
+                r = unpacked_check_clients(package, clients, &list, &why);
+        if (r >= 0)
+                r = check_etcd_files(c, s, &list, &why);
+        if (r >= 0 && !list)
+                return 0;
+        text = r < 0 ? NULL : strv_join(list, "; ");
+        return fail(reterr, r < 0 ? r : -EUCLEAN, "the vendor's scripts ended without an error, but %s",
+                    text ?: error_text(why, r));
+}
+
+static int unpack(const Call *c, const Stage *stage, char **reterr) {
+        _cleanup_(package_info_freep) PackageInfo *info = NULL;
+        _cleanup_free_ char *package = call_package_path(c);
+        int r;
+
+        if (!package)
+                return -ENOMEM;
+        r = package_inspect(package, &info, reterr); /* before any script sees it */
+        if (r >= 0)
+                r = run_packager(c, stage, "unpackage-server", call_string(c, "number"), reterr);
+        if (r >= 0)
+                r = run_packager(c, stage, "unpackage-client", NULL, reterr);
+        if (r >= 0)
+                r = check(c, stage, package, reterr);
+        return r < 0 ? r : edit_config(stage, json_object_get(c->request, "values"), reterr);
+}
+
+int unpack_run(const Call *c, json_t **ret, char **reterr) {
+        int r = stage_run(c, unpack, STAGE_REPLACE, reterr);
+
+        if (r > 0)
+                call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "The configuration of this node is in place: %i files", r);
+        return r < 0 ? r : 0;
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "alarm.h"
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "cluster.h"
+
+static char *explain(const char *type, const char *on, int64_t revision) {
+        if (streq(type, "NOSPACE"))
+                return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
+                              "writes. Make room, then clear the alarm: " DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL
+                              " defrag --cluster; " DH_ETCDCTL " alarm disarm",
+                              on, revision);
+        if (streq(type, "CORRUPT"))
+                return format("alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
+                              "reads and writes. Remove that member with " DH_ETCDCTL " member remove, then clear the "
+                              "alarm: " DH_ETCDCTL " alarm disarm; then add it again with empty data: dhetcd add "
+                              "--move-data-aside %s",
+                              on, on);
+        return format("alarm %s on %s. Look it up in etcd's documentation, then clear it: " DH_ETCDCTL " alarm disarm",
+                      type, on);
+}
+
+char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata) {
+        _cleanup_free_ char *copy = strdup(alarms);
+        _cleanup_strv_ char **all = NULL;
+        char *saved = NULL;
+
+        if (!copy)
+                return NULL;
+        for (char *alarm = strtok_r(copy, ";", &saved); alarm; alarm = strtok_r(NULL, ";", &saved)) {
+                _cleanup_free_ char *text = NULL;
+                char *at = strstr(alarm, " at ");
+                const char *on;
+
+                if (at)
+                        *at = '\0';
+                on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : "a member";
+                text = explain(alarm + (*alarm == ' '), on, revision);
+                if (!text || strv_append(&all, text) < 0)
+                        return NULL;
+        }
+        return strv_join(all, ". ");
+}
+
+static const char *address_in_plan(uint64_t member_id, const void *userdata) {
+        const Work *w = userdata;
+
+        FOREACH_PLANNED (h, w)
+                if (h->member_id == member_id)
+                        return h->address;
+        return NULL;
+}
+
+int alarms_find(Work *w, char **ret, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus s = {};
+        _cleanup_free_ char *alarms = NULL;
+        Host *leader;
+        int r;
+
+        r = cluster_leader(w, &leader, reterr);
+        if (r >= 0)
+                r = etcd_alarms(w->etcd, leader->client_url, ETCD_TIMEOUT, &alarms, reterr);
+        if (r <= 0)
+                return r;
+        r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &s, reterr);
+        if (r < 0)
+                return r;
+        *ret = alarms_explain(alarms, s.revision, address_in_plan, w);
+        return *ret ? 1 : -ENOMEM;
+}
+
+int alarms_check(Work *w, char **reterr) {
+        _cleanup_free_ char *alarms = NULL;
+        int r = alarms_find(w, &alarms, reterr);
+
+        return r > 0 ? fail(reterr, -EUCLEAN, "%s", alarms) : r;
+}

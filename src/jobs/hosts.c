@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "hosts.h"
+
+#include <pthread.h>
+
+#include "basic/error.h"
+#include "jobs/recover/lost-host.h"
+#include "steps.h"
+
+int skip_step(char **ret_why, const char *why) {
+        (void) fail(ret_why, -EALREADY, "%s", why);
+        return 0;
+}
+
+int describe_host(Work *w, Host *h, char **reterr) {
+        host_facts_done(&h->facts);
+        return host_describe(h->client, CALL_TIMEOUT, &h->facts, reterr);
+}
+
+int snapshot_host(Work *w, Host *h, char **reterr) {
+        return host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, reterr);
+}
+
+static int send_plan(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *plan = NULL;
+        int r = h->asked_lock ? work_portable_plan(w, &plan, reterr) : 0;
+
+        return r < 0 || !plan ? r
+                              : host_lock(h->client, w->job, work_this_host(w)->address,
+                                          json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE),
+                                          CALL_TIMEOUT, reterr);
+}
+
+int distribute_plan(Work *w, char **reterr) {
+        int r = work_save_plan(w, reterr);
+
+        return r < 0 ? r : on_hosts(w, NULL, send_plan, reterr);
+}
+
+bool others_were_asked(const Work *w) {
+        const Step *lock = w->kind == JOB_REMOVE   ? &step_remove_lock
+                           : w->kind == JOB_REPAIR ? &step_repair_lock
+                                                   : &step_lock;
+
+        return work_was_begun(w, lock, 0);
+}
+
+/* ---- what they print ---- */
+
+static int relay(Work *w, Host *h, const char *step, const char *script) {
+        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, w->job, step, script), *why = NULL;
+        _cleanup_strv_ char **lines = NULL;
+        int r;
+
+        if (!unit || json_has_string(h->relayed, unit))
+                return 0;
+        r = host_script_output(h->client, w->job, step, script, CALL_TIMEOUT, &lines, &why);
+        if (r < 0)
+                work_event(w, EVENT_WARNING, LOG_WARNING, h,
+                           "Not all that a script printed is here: %s. See on %s: journalctl -u %s", error_text(why, r),
+                           h->address, unit);
+        else
+                work_relay(w, h, unit, lines);
+        return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -ENOMEM : 0;
+}
+
+static int relay_host(Work *w, Host *h, char **reterr) {
+        int r = 0;
+
+        if (!h->relayed)
+                h->relayed = json_deep_copy(json_object_get(txn_recall(w->transaction, "relayed"), h->address))
+                                     ?: json_array();
+        for (size_t i = 0; i < w->steps.n && r >= 0; i++) {
+                const Step *s = w->steps.steps[i];
+                const char *const *script = work_changes(s, h) && txn_was_begun(w->transaction, s) ? s->scripts : NULL;
+
+                for (; script && *script && r >= 0; script++)
+                        r = relay(w, h, s->name, *script);
+        }
+        return r;
+}
+
+/* This host's journal has its own; one that is away while all is undone is asked once it is back. */
+static bool may_tell(const Work *w, const Host *h) {
+        return !h->this_host && (!w->undoing || h->undone);
+}
+
+/* That lines cannot be had is no reason to do anything else. */
+void relay_scripts(Work *w) {
+        const json_t *before = txn_recall(w->transaction, "relayed");
+        json_t *relayed = before ? json_deep_copy(before) : json_object();
+
+        (void) (on_hosts(w, may_tell, relay_host, NULL) < 0);
+        FOREACH_PLANNED (h, w)
+                if (json_array_size(h->relayed) > 0)
+                        (void) json_object_set(relayed, h->address, h->relayed);
+        if (json_object_size(relayed) == 0 || json_equal(relayed, before))
+                json_decref(relayed);
+        else
+                (void) (txn_remember(w->transaction, "relayed", relayed, NULL) < 0);
+}
+
+/* ---- all hosts at once ---- */
+
+typedef struct Thread {
+        Work *w;
+        Host *host;
+        HostWork work;
+        pthread_t id;
+        bool runs;
+        int r;
+        char *why;
+} Thread;
+
+static void *run(void *userdata) {
+        Thread *t = userdata;
+
+        t->r = t->work(t->w, t->host, &t->why);
+        return NULL;
+}
+
+int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
+        _cleanup_free_ Thread *threads = calloc(w->n_hosts + 1, sizeof(Thread));
+        size_t n = 0;
+        int result = 0;
+
+        if (!threads)
+                return -ENOMEM;
+        FOREACH_HOST (h, w)
+                if (!wanted || wanted(w, h))
+                        threads[n++] = (Thread){ .w = w, .host = h, .work = work };
+        for (size_t i = 1; i < n; i++)
+                threads[i].runs = pthread_create(&threads[i].id, NULL, run, threads + i) == 0;
+        for (size_t i = 0; i < n; i++)
+                if (threads[i].runs)
+                        (void) pthread_join(threads[i].id, NULL);
+                else
+                        (void) run(threads + i); /* the first, and what there was no thread for */
+        for (size_t i = 0; i < n; i++) {
+                Host *h = threads[i].host;
+                const char *why = error_text(threads[i].why, threads[i].r);
+
+                h->away = !h->this_host && host_is_away(threads[i].r);
+                if (h->away && h->leaves && !h->member) /* what has left the cluster holds up no job */
+                        threads[i].r = away_leave_out(w, h, why, NULL);
+                result = fail_also(reterr, result, threads[i].r, why);
+                free(threads[i].why);
+        }
+        return result;
+}

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A durable lock on every host, naming the job, so that two jobs never change one host, from wherever they were asked
+ * for. Right after, the first snapshot of each host: what the undo brings back. */
+
+#include "basic/error.h"
+#include "hosts.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/preflight/preflight.h"
+#include "steps.h"
+
+#define LOOKS_MAX 3U                  /* dhetcd's other jobs wait for us by then */
+#define HELD_WAIT (60 * USEC_PER_SEC) /* for one that is being released; who waits longer for us may be waited for */
+
+static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **reterr) {
+        for (;;) {
+                _cleanup_json_ json_t *records = NULL;
+                _cleanup_free_ char *why = NULL;
+                int r;
+
+                h->asked_lock = true;
+                r = host_lock(h->client, w->job, work_this_host(w)->address,
+                              json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE), CALL_TIMEOUT,
+                              &why);
+                if (r >= 0)
+                        return 0;
+                if (r == -EBUSY && host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) >= 0 &&
+                    preflight_check_lock(h->address, json_get_string(json_object_get(records, "lock"), "job"),
+                                         json_get_string(json_object_get(records, "lock"), "holder"), reterr) < 0)
+                        return -EBUSY;
+                if (r != -EBUSY || !w->wait || now_boot() >= deadline)
+                        return fail(reterr, r, "%s", error_text(why, r));
+                work_waits(w, deadline, why);
+                r = work_sleep(w, USEC_PER_SEC);
+                if (r < 0)
+                        return r;
+        }
+}
+
+int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
+        uint64_t deadline = now_boot() + timeout;
+        _cleanup_json_ json_t *plan = NULL;
+        int r;
+
+        r = work_set_holder(w, reterr);
+        if (r >= 0)
+                r = work_portable_plan(w, &plan, reterr);
+        if (r < 0)
+                return r;
+        /* All jobs lock the hosts in the order of the node numbers, so that two never wait for each other. */
+        FOREACH_HOST (h, w) {
+                r = lock_host(w, h, plan, deadline, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* ---- what was looked at may be gone ---- */
+
+static int ask_members(Work *w, void *userdata, char **reterr) {
+        EtcdMembers **ret = userdata;
+
+        return cluster_members(w, ret, reterr);
+}
+
+/* Nobody else changes the cluster from here on; a job that held the hosts before may have. 1, or 0 and why not. */
+static int is_as_planned(Work *w, char **ret_why, char **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        int r = cluster_persist(w, ask_members, &members, reterr);
+
+        return r < 0 ? r : cluster_check_members(w, members, /* with_new= */ false, ret_why) >= 0;
+}
+
+static void forget_hosts(Work *w) {
+        while (w->n_hosts > 0)
+                work_drop_last_host(w);
+        free(w->hosts);
+        free(w->cluster_id);
+        w->hosts = NULL;
+        w->cluster_id = NULL;
+}
+
+static Host *find_planned(Work *w, const char *address) {
+        FOREACH_PLANNED (h, w)
+                if (streq(h->address, address))
+                        return h;
+        return NULL;
+}
+
+static int plan_again_beside(Work *w, const Work *old, char **reterr) {
+        int r = preflight_look(w, reterr);
+
+        if (r >= 0 && w->present) {
+                w->present = 0;
+                return fail(reterr, -EEXIST, "the nodes were added by another job meanwhile");
+        }
+        FOREACH_PLANNED (h, old) {
+                Host *new = r >= 0 ? find_planned(w, h->address) : NULL;
+
+                if (new)
+                        new->asked_lock = h->asked_lock;
+                else if (r >= 0)
+                        r = fail(reterr, -EUCLEAN, "%s was taken out of the cluster meanwhile", h->address);
+        }
+        return r < 0 ? r : work_save_plan(w, reterr);
+}
+
+/* A new plan, while the hosts of the old one are locked: those are in it, or the old one stays, for their release. */
+static int plan_again(Work *w, char **reterr) {
+        Work old = { .hosts = w->hosts, .n_hosts = w->n_hosts, .cluster_id = w->cluster_id };
+        int r;
+
+        w->hosts = NULL;
+        w->n_hosts = 0;
+        w->cluster_id = NULL;
+        r = plan_again_beside(w, &old, reterr);
+        if (r >= 0) {
+                forget_hosts(&old);
+                return 0;
+        }
+        forget_hosts(w);
+        w->hosts = old.hosts;
+        w->n_hosts = old.n_hosts;
+        w->cluster_id = old.cluster_id;
+        return r;
+}
+
+static int lock_what_is(Work *w, char **reterr) {
+        for (unsigned looks = 1;; looks++) {
+                _cleanup_free_ char *why = NULL;
+                int r = lock_hosts(w, looks == 1 ? w->wait_timeout : HELD_WAIT, reterr);
+
+                if (r >= 0)
+                        r = is_as_planned(w, &why, reterr);
+                if (r != 0)
+                        return r;
+                if (looks == LOOKS_MAX)
+                        return fail(reterr, -EAGAIN, "the cluster changes while it is examined: %s", why);
+                work_progress(w, "%s. The cluster is examined again", why);
+                r = plan_again(w, reterr);
+                if (r < 0)
+                        return r;
+        }
+}
+
+static int lock_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r = lock_what_is(w, reterr);
+
+        if (r < 0)
+                return r;
+        return on_hosts(w, NULL, snapshot_host, reterr);
+}
+
+const Step step_lock = {
+        .name = "lock",
+        .title = "Locking every host and taking a first snapshot",
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
+        .undoes = "every host is as in its first snapshot, and released",
+        .refuses = true,
+        .apply = lock_apply,
+};

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "probe.h"
+
+#include "basic/error.h"
+#include "forecast.h"
+#include "jobs/cluster/cluster.h"
+#include "jobs/doctor/doctor.h"
+#include "steps.h"
+
+static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
+
+static void warn(Work *w, const char *fmt, ...) {
+        _cleanup_free_ char *text = NULL;
+        va_list ap;
+
+        va_start(ap, fmt);
+        if (vasprintf(&text, fmt, ap) >= 0)
+                (void) json_array_append_new(w->warnings, json_string(text));
+        va_end(ap);
+}
+
+/* A lock is waited for, so it refuses nothing. */
+static void warn_of_locks(Work *w) {
+        FOREACH_HOST (h, w)
+                if (h->facts.lock.job)
+                        warn(w, "%s is locked by job %s of %s: this one would wait for it", h->address,
+                             h->facts.lock.job, h->facts.lock.holder ?: "?");
+}
+
+static void warn_of_version(Work *w, const json_t *cluster) {
+        json_t *row;
+        size_t i;
+
+        json_array_foreach (json_object_get(cluster, "members"), i, row)
+                if (json_get_string(row, "version")) /* all have the same, says the preflight */
+                        return forecast_hazards(json_get_string(row, "version"), w->warnings);
+}
+
+static int look_at_job(Work *w, const json_t *cluster, json_t *answer, char **reterr) {
+        _cleanup_free_ char *trust = work_trust_path(w);
+        _cleanup_json_ json_t *forecast = NULL;
+        int r;
+
+        if (!trust)
+                return -ENOMEM;
+        (void) unlink(trust); /* the preflight finds out itself whom to trust */
+        r = w->steps.steps[0]->apply(w, reterr);
+        if (r < 0)
+                return r;
+        warn_of_version(w, cluster);
+        warn_of_locks(w);
+        forecast = forecast_job(w);
+        return forecast && json_object_update(answer, forecast) >= 0 ? 0 : -ENOMEM;
+}
+
+static int examine(Work *w, json_t *answer, char **reterr) {
+        _cleanup_json_ json_t *facts = NULL, *findings = NULL;
+        int r;
+
+        r = doctor_gather(w, &facts, reterr);
+        if (r < 0)
+                return r;
+        findings = doctor_examine(facts);
+        return !findings || json_object_set(answer, "findings", findings) < 0 ||
+                               json_object_set(answer, "cluster", json_object_get(facts, "cluster")) < 0
+                       ? -ENOMEM
+                       : 0;
+}
+
+static int answer_to(Work *w, const json_t *request, json_t *answer, char **reterr) {
+        _cleanup_json_ json_t *cluster = NULL;
+        _cleanup_free_ char *why = NULL;
+        bool job = w->nodes != NULL;
+        int r;
+
+        if (json_is_true(json_object_get(request, "doctor")))
+                return examine(w, answer, reterr);
+        r = cluster_status(w, &cluster, &why);
+        if (r < 0 && !job)
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (json_object_set(answer, "cluster", cluster ?: json_null()) < 0)
+                return -ENOMEM;
+        if (!job)
+                return 0;
+        if (r >= 0)
+                r = look_at_job(w, cluster, answer, &why);
+        if (json_object_set_new(answer, "refused", json_boolean(r < 0)) < 0 ||
+            json_object_set_new(answer, "cause", r < 0 ? json_string(error_text(why, r)) : json_null()) < 0 ||
+            json_object_set(answer, "nodes", json_object_get(request, "nodes")) < 0 ||
+            json_object_set(answer, "hazards", w->warnings) < 0)
+                return -ENOMEM;
+        return 0;
+}
+
+json_t *look(const char *request, const char *dir, int cancel_fd) {
+        _cleanup_json_ json_t *asked = json_loads(request, JSON_REJECT_DUPLICATES, NULL), *answer = json_object();
+        _cleanup_(work_freep) Work *w = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = json_is_object(asked) && answer ? work_new_look(asked, dir, cancel_fd, &w, &why) : -EINVAL;
+        if (r >= 0)
+                r = answer_to(w, asked, answer, &why);
+        return r < 0 ? json_pack("{ss}", "error", error_text(why, r)) : TAKE_PTR(answer);
+}

@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "lost-host.h"
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+
+bool host_is_away(int error) {
+        return error == -EHOSTUNREACH || error == -ETIMEDOUT || error == -ECONNRESET || error == -EACCES ||
+               error == -ENOPKG;
+}
+
+/* ---- the list ---- */
+
+int away_read_list(const Work *w, json_t **ret, char **reterr) {
+        _cleanup_free_ char *path = format("%s/" JOB_AWAY_FILE, w->dir);
+        int r = json_file_read(path, ret, reterr);
+
+        if (r != -ENOENT)
+                return r;
+        *ret = json_array();
+        return *ret ? 0 : -ENOMEM;
+}
+
+int away_write_list(const Work *w, const json_t *list, char **reterr) {
+        _cleanup_free_ char *path = format("%s/" JOB_AWAY_FILE, w->dir);
+        int r;
+
+        if (json_array_size(list) > 0)
+                return json_file_write(path, list, reterr);
+        r = path ? unlink_durable(path) : -ENOMEM;
+        return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path ?: JOB_AWAY_FILE, strerror(-r)) : 0;
+}
+
+bool away_is_listed(Work *w, const json_t *list, const Host *h) {
+        return !(h->leaves && work_replaces_in_place(w)) && json_has_string(list, h->address);
+}
+
+int away_leave_out(Work *w, Host *h, const char *why, char **reterr) {
+        _cleanup_json_ json_t *list = NULL;
+        int r = away_read_list(w, &list, reterr);
+
+        if (r >= 0 && !away_is_listed(w, list, h))
+                r = json_array_append_new(list, json_string(h->address)) < 0 ? -ENOMEM
+                                                                             : away_write_list(w, list, reterr);
+        if (r < 0)
+                return r;
+        h->lost = true;
+        work_event(
+                w, EVENT_WARNING, LOG_WARNING, h,
+                "%s does not answer%s%s. The job goes on without it; should it return, it is brought to the same end",
+                h->address, why ? ": " : "", why ?: "");
+        return 0;
+}
+
+/* ---- a worker that goes on ---- */
+
+static bool answers(Work *w, Host *h) {
+        _cleanup_json_ json_t *records = NULL;
+
+        return !host_is_away(host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL));
+}
+
+int away_recall(Work *w, const char *address, char **reterr) {
+        _cleanup_json_ json_t *list = NULL, *still = json_array();
+        int r = still ? away_read_list(w, &list, reterr) : -ENOMEM;
+        bool found = false;
+
+        FOREACH_PLANNED (h, w) {
+                bool asked = streq(h->address, address), gone = h->leaves && !h->member;
+
+                if (r < 0 || h->this_host || (gone && work_replaces_in_place(w)) ||
+                    (!asked && !away_is_listed(w, list, h)))
+                        continue;
+                found = found || asked;
+                h->lost = gone || !answers(w, h); /* what has left the cluster is not asked for any more */
+                if (h->lost && json_array_append_new(still, json_string(h->address)) < 0)
+                        r = -ENOMEM;
+                else if (!h->lost && asked)
+                        r = fail(reterr, -EINVAL, "%s answers, and is not left out; run: dhetcd recover %s", address,
+                                 w->job);
+        }
+        if (r >= 0 && address && !found)
+                r = fail(reterr, -EINVAL, "%s is no other host of job %s; see: dhetcd show %s", address, w->job,
+                         w->job);
+        return r < 0 || json_equal(list, still) ? r : away_write_list(w, still, reterr);
+}
+
+bool away_give_up(void *world) {
+        bool given_up = false;
+        Work *w = world;
+
+        FOREACH_HOST (h, w)
+                if (h->away && h->joins > 0 && !h->undone && !answers(w, h)) /* it may only have been slow */
+                        given_up = away_leave_out(w, h, NULL, NULL) >= 0 || given_up;
+        return given_up;
+}
+
+char *away_missing(Work *w) {
+        FOREACH_NEW (h, w)
+                if (h->lost)
+                        return format("%s has become a voting member, and does not answer since. Bring it back, or "
+                                      "take it out of the cluster: dhetcd remove %s",
+                                      h->address, h->address);
+        return NULL;
+}
+
+bool away_is_expected(const char *job) {
+        _cleanup_free_ char *path = job_id_is_valid(job) ? format("%s/%s/" JOB_AWAY_FILE, DHETCD_JOBS_DIR, job) : NULL;
+
+        return path && path_exists(path) > 0;
+}

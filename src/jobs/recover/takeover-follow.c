@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The job's own host, back after another one took the job over, or was about to: it asks the others before it touches
+ * anything, its own files included. Every host that knows the job heeds the new one before that decides, so one of
+ * those that says nothing of it is proof enough. */
+
+#include "takeover-follow.h"
+
+#include "basic/error.h"
+#include "jobs/add/finish.h"
+#include "jobs/hosts.h"
+#include "jobs/install/install.h"
+#include "jobs/steps.h"
+#include "takeover.h"
+#include "undo-job.h"
+
+typedef struct Takeover {
+        char *by;      /* the host that works on the job now, or has ended it; NULL: nobody took it over */
+        char *outcome; /* NULL: it has not ended there yet */
+} Takeover;
+
+static void takeover_done(Takeover *t) {
+        free(t->by);
+        free(t->outcome);
+        *t = (Takeover){};
+}
+
+static int keep(char **where, const char *text) {
+        free(*where);
+        *where = strdup(text);
+        return *where ? 0 : -ENOMEM;
+}
+
+/* Who has locked that host for this job, or NULL. */
+static const char *holder_of(const Work *w, const json_t *records) {
+        const json_t *lock = json_object_get(records, "lock");
+
+        return streq(json_get_string(lock, "job"), w->job) ? json_get_string(lock, "holder") : NULL;
+}
+
+/* -EAGAIN where no host that knows the job answers. */
+static int ask_others(Work *w, Takeover *t, char **reterr) {
+        const char *own = work_this_host(w)->address;
+        _cleanup_free_ char *silent = NULL;
+        bool known = false;
+
+        FOREACH_HOST (h, w) {
+                _cleanup_json_ json_t *records = NULL;
+                _cleanup_free_ char *why = NULL;
+                const char *outcome, *by;
+                int r;
+
+                if (h->this_host)
+                        continue;
+                r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, &why);
+                if (r < 0) {
+                        if (keep(&silent, error_text(why, r)) < 0)
+                                return -ENOMEM;
+                        continue;
+                }
+                by = holder_of(w, records); /* who has it locked goes on with it, however it had ended */
+                outcome = by ? NULL : json_get_string(records, "outcome");
+                by = by ?: json_get_string(records, "by");
+                if (by && !streq(by, own)) {
+                        r = keep(&t->by, by);
+                        if (r >= 0 && outcome)
+                                return keep(&t->outcome, outcome);
+                        if (r < 0)
+                                return r;
+                }
+                known = known || json_is_true(json_object_get(records, "known"));
+        }
+        if (!t->by && silent && !known)
+                return fail(reterr, -EAGAIN,
+                            "no other host of the job answers, so it is not known whether one took the job over: %s",
+                            silent);
+        return 0;
+}
+
+int takeover_was_lost(Work *w) {
+        _cleanup_(takeover_done) Takeover t = {};
+
+        return ask_others(w, &t, NULL) >= 0 && t.by;
+}
+
+static bool is_of_later_job(Work *w, const Host *h) {
+        _cleanup_json_ json_t *records = NULL;
+        const char *job;
+
+        if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
+                return false;
+        job = json_get_string(json_object_get(records, "lock"), "job");
+        return job && !streq(job, w->job);
+}
+
+/* etcd asks nobody whose job it is: what this host asked of it last may have come after the other one had looked. */
+static int undo_here(Work *w, Host *own, char **reterr) {
+        int r = 0;
+
+        FOREACH_NEW (h, w)
+                if (r >= 0 && work_was_begun(w, &step_add_learner, h->joins) && !is_of_later_job(w, h))
+                        r = undo_remove_node(w, h, /* insist= */ false, reterr);
+        return r < 0 ? r : host_undo(own->client, w->job, w->config->step_timeout_usec, reterr);
+}
+
+/* What all hosts get once the nodes vote, unless this one had it, and was unlocked, before the job was taken over. */
+static int finish_here(Work *w, Host *own, char **reterr) {
+        _cleanup_json_ json_t *records = NULL;
+        int r = host_recall(own->client, w->job, CALL_TIMEOUT, &records, reterr);
+
+        return r < 0 || !holder_of(w, records) ? r : finish_host(w, own, /* check= */ false, reterr);
+}
+
+/* This host on the side of the others, and the job's end. */
+static int end_here(Work *w, const Takeover *t, char **reterr) {
+        _cleanup_free_ char *text = format("%s took the job over and ended it: %s", t->by, t->outcome);
+        bool succeeded = streq(t->outcome, "succeeded");
+        Host *own = work_this_host(w);
+        int r;
+
+        if (!text)
+                return -ENOMEM;
+        FOREACH_NEW (h, w)
+                h->promoted = succeeded;
+        r = succeeded ? finish_here(w, own, reterr) : undo_here(w, own, reterr);
+        if (r >= 0)
+                r = host_unlock(own->client, w->job, t->outcome, CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+        work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
+                   "Host %s took job %s over and ended it as %s; this host's own files are on the same side now.",
+                   t->by, w->job, t->outcome);
+        r = txn_remember(w->transaction, JOB_TAKEOVER_NOTE, json_pack("{ss ss}", "by", t->by, "outcome", t->outcome),
+                         reterr);
+        return r < 0       ? r
+               : succeeded ? install_end_elsewhere(w, text, reterr)
+                           : txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+}
+
+static int follow_once(Work *w, char **reterr) {
+        _cleanup_(takeover_done) Takeover t = {};
+        int r = ask_others(w, &t, reterr);
+
+        if (r < 0 || !t.by)
+                return r;
+        if (!t.outcome)
+                return fail(reterr, -EAGAIN, "%s took the job over and has not ended it; see there: dhetcd show %s",
+                            t.by, w->job);
+        if (!streq(t.outcome, "succeeded") && !streq(t.outcome, "rolled-back"))
+                return fail(reterr, -EBADMSG, "%s ended the job, but how is not known; see there: dhetcd show %s", t.by,
+                            w->job);
+        return end_here(w, &t, reterr);
+}
+
+int takeover_follow(Work *w, const TxnLimits *limits, char **reterr) {
+        uint64_t deadline = now_boot() + limits->recover_usec;
+
+        if (!others_were_asked(w))
+                return 0;
+        for (;;) {
+                _cleanup_free_ char *why = NULL;
+                int r = follow_once(w, &why);
+
+                if (r >= 0 || r == -ENOMEM)
+                        return r;
+                if (now_boot() >= deadline)
+                        return txn_end(w->transaction, TXN_STUCK, error_text(why, r), reterr);
+                work_waits(w, deadline, error_text(why, r));
+                r = work_sleep(w, limits->pause_usec);
+                if (r < 0)
+                        return r;
+        }
+}
