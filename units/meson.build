@@ -36,7 +36,7 @@ install_data('80-dhetcd.preset', install_dir : prefix / 'lib/systemd/system-pres
 # Of the transient units, by the beginning of their names.
 foreach prefix_of_name, files : {
   'job' : ['sandbox.conf', 'worker.conf'],
-  'look' : ['sandbox.conf', 'worker.conf'],
+  'probe' : ['sandbox.conf', 'worker.conf'],
   'host' : ['sandbox.conf', 'host.conf'],
   'users' : ['sandbox.conf', 'stranger.conf'],
   'connect' : ['sandbox.conf', 'stranger.conf'],

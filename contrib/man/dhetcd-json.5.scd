@@ -25,7 +25,7 @@ then there may be none.
 	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256* and *path*.
 
 *cluster*
-	What *Look* of *org.dhetcd1*(5) returns below *cluster*.
+	What *Probe* of *org.dhetcd1*(5) returns below *cluster*.
 
 *plan*, *check*
 	What *Plan* returns, also where the job would be refused.

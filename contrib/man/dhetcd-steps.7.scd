@@ -103,7 +103,7 @@ are members by then stay members. Where a later step fails, the nodes are taken 
 
 # REMOVING A MEMBER
 
-*dhetcd remove* checks that the others are a healthy quorum (*remove-look*), locks every host that answers (*remove-lock*), and saves a
+*dhetcd remove* checks that the others are a healthy quorum (*remove-probe*), locks every host that answers (*remove-lock*), and saves a
 snapshot of etcd's data (*backup*). *remove-member*: "etcdctl.sh member remove ID" is the point of no return. *remove-stop* stops and disables etcd on its host
 and moves its data aside; *finish* and *unlock* are those of an addition, and *remove-verify* asks for the same quorum as before. That host holds up
 nothing when it becomes unreachable meanwhile.

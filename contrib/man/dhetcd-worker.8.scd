@@ -10,7 +10,7 @@ dhetcd-worker, dhetcd.slice - does a job
 
 /usr/libexec/dhetcd/dhetcd-worker retry _JOB_ [_SECONDS_ [_ADDRESS_]]
 
-/usr/libexec/dhetcd/dhetcd-worker look _REQUEST_
+/usr/libexec/dhetcd/dhetcd-worker probe _REQUEST_
 
 # DESCRIPTION
 
@@ -40,8 +40,8 @@ is refused for good, nor while this host shuts down.
 *revert*
 	Takes the nodes that were added out again: *dhetcd rollback*.
 
-*look*
-	The main process of *dhetcd-look-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
+*probe*
+	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
 	doctor*. _REQUEST_ is JSON; the answer is a line of JSON on standard output.
 
 *connect* [_URL_...]

@@ -29,7 +29,7 @@ each call, in a sandboxed transient unit:
 	One of the vendor's scripts, started by it. What these can write, and how files are replaced, is in *dhetcd-steps*(7).
 
 On the host where a job was requested it also keeps the queue. A job is done by a
-worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-look-*_ID_*.service*, which only looks). When the worker dies of anything, systemd itself
+worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which only looks). When the worker dies of anything, systemd itself
 starts the recovery of what it left (*ExecStopPost=*). Only once the unit is gone does *dhetcdd* read the outcome from the
 job's log. So *dhetcdd* may be killed, restarted and updated at any time: it finds the running unit again, and goes
 on with the queue. One thing it forgets then: units of *dhetcd-add@.service*(8) that are started by one command become one job within
@@ -120,7 +120,7 @@ _/var/lib/dhetcd/jobs/JOB/job.json_
 _/var/lib/dhetcd/jobs/JOB/open_
 	There as long as the job waits, runs or is stuck.
 
-_/var/lib/dhetcd/jobs/JOB/away.json_
+_/var/lib/dhetcd/jobs/JOB/lost-hosts.json_
 	The hosts that it has ended without, until they are back.
 
 _/var/lib/dhetcd/jobs/JOB/log.jsonl_

@@ -47,7 +47,7 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 
 	polkit: *org.dhetcd1.add-node*, *org.dhetcd1.install* ("grow", too), *org.dhetcd1.remove-node*, *org.dhetcd1.backup*, *org.dhetcd1.replace-node*, *org.dhetcd1.rescue* or *org.dhetcd1.repair*
 
-*Look*() → (_s_ json)
+*Probe*() → (_s_ json)
 	The members of the cluster and their status, as *dhetcd --json=short cluster* prints them, below *cluster*; or *error*, where
 	this host has no etcd root client. Nothing is changed: a worker in a sandbox that can write nothing asks.
 	polkit: *org.dhetcd1.inspect*

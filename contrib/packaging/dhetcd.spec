@@ -29,7 +29,7 @@ Recommends:     polkit
 
 %description
 dhetcd does unattended what the vendor's page "Add etcd nodes" asks of an
-operator, as a transaction: it either succeeds or puts everything back, after
+operator, as a transaction: it either succeeds or rolls everything back, after
 any crash of any process or host. It is installed on every node, in the same
 version. Nothing has to be enabled by hand: the daemon is started by the bus,
 and at boot what a crash left open is recovered.

@@ -28,7 +28,7 @@ static const struct {
         FIELD(LIST, obstacles),
         FIELD(NUMBER, state_free_bytes),
         FIELD(TEXT, lock.job),
-        FIELD(TEXT, lock.holder),
+        FIELD(TEXT, lock.coordinator),
         FIELD(LIST, vendor_scripts),
         FIELD(TEXT, vendor_scripts_refused),
         FIELD(TEXT, cluster_id),

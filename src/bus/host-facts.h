@@ -20,7 +20,7 @@ typedef struct HostFacts {
         const json_t *obstacles; /* why a job could not change this host's files */
         int64_t state_free_bytes;
         struct {
-                const char *job, *holder; /* NULL: this host is not locked */
+                const char *job, *coordinator; /* NULL: this host is not locked */
         } lock;
 
         const json_t *vendor_scripts;       /* { NAME: bool }: whether they are there */

@@ -12,7 +12,7 @@
 #define SYSTEMD_PATH "/org/freedesktop/systemd1"
 #define SYSTEMD_MANAGER "org.freedesktop.systemd1.Manager"
 
-#define DHETCD_ERROR_BUSY "org.dhetcd1.Error.Busy" /* a lock or the queue is held; text names the holder */
+#define DHETCD_ERROR_BUSY "org.dhetcd1.Error.Busy" /* a lock or the queue is held; text names the coordinator */
 #define DHETCD_ERROR_NO_SUCH_JOB "org.dhetcd1.Error.NoSuchJob"
 /* Another host works on the job now, or has ended it. */
 #define DHETCD_ERROR_TAKEN_OVER "org.dhetcd1.Error.TakenOver"
@@ -21,7 +21,7 @@
 
 #define DHETCD_STATE_DIR "/var/lib/dhetcd"
 #define DHETCD_JOBS_DIR DHETCD_STATE_DIR "/jobs" /* on the job's host: jobs/JOB/… */
-#define JOB_AWAY_FILE "away.json"                /* jobs/JOB/…: hosts that it has ended without */
+#define JOB_LOST_HOSTS_FILE "lost-hosts.json"    /* jobs/JOB/…: hosts that it has ended without */
 #define DHETCD_CHANGES_FILE "changes.json"       /* in it: what the job has changed of hosts' files */
 #define DHETCD_HOST_DIR DHETCD_STATE_DIR "/host" /* on every host: host/lock.json, host/JOB/… */
 

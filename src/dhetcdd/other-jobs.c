@@ -24,7 +24,7 @@ json_t *other_job(const char *id) {
         plan = host_plan_read(id); /* a repair has sent none */
         outcome = host_outcome_read(id);
         locked = host_lock_read(&lock, NULL) > 0 && streq(lock.job, id);
-        host = locked ? lock.holder : json_get_string(outcome, "by");
+        host = locked ? lock.coordinator : json_get_string(outcome, "by");
         if (!host || address_is_local(host) > 0)
                 return NULL;
 

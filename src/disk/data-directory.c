@@ -266,7 +266,7 @@ int data_directory_move_back(const char *path, const char *tag, DataDirectorySta
         if (was == DATA_DIRECTORY_EMPTY)
                 return make_empty(&paths, now, reterr);
         return fail(reterr, -ENOENT,
-                    "%s was in use, is not any more, and %s is not there; look for its contents with \"ls -d %s*\"",
+                    "%s was in use, is not any more, and %s is not there; find its contents with \"ls -d %s*\"",
                     paths.data, paths.aside, paths.data);
 }
 

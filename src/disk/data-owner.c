@@ -57,5 +57,5 @@ int data_owner_each(const char *path, DataOwnerEach each, void *userdata, char *
         _cleanup_close_ int fd = untrusted_path_open(path);
         int r = fd == -ENOENT ? 0 : fd < 0 ? fd : visit(&w, fd, ".", "", 0);
 
-        return r < 0 ? fail(reterr, r, "%s cannot be looked through: %s", path, strerror(-r)) : 0;
+        return r < 0 ? fail(reterr, r, "%s cannot be searched: %s", path, strerror(-r)) : 0;
 }

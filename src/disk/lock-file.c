@@ -10,12 +10,12 @@
 
 void host_lock_done(HostLock *lock) {
         free(lock->job);
-        free(lock->holder);
+        free(lock->coordinator);
 }
 
 int host_lock_read(HostLock *ret, char **reterr) {
         _cleanup_json_ json_t *json = NULL;
-        const char *job, *holder;
+        const char *job, *coordinator;
         int r;
 
         r = json_file_read(HOST_LOCK_PATH, &json, reterr);
@@ -24,15 +24,15 @@ int host_lock_read(HostLock *ret, char **reterr) {
         if (r < 0 && r != -EBADMSG)
                 return r;
         job = json_get_string(json, "job");
-        holder = json_get_string(json, "holder");
-        if (!job || !holder)
+        coordinator = json_get_string(json, "coordinator");
+        if (!job || !coordinator)
                 return fail(reterr, -EBADMSG,
                             "%s is damaged; if no job runs (see \"dhetcd list\" on all hosts), remove it",
                             HOST_LOCK_PATH);
         *ret = (HostLock){ .job = strdup(job),
-                           .holder = strdup(holder),
+                           .coordinator = strdup(coordinator),
                            .since_usec = (uint64_t) json_get_integer(json, "since_usec", 0) };
-        return ret->job && ret->holder ? 1 : -ENOMEM;
+        return ret->job && ret->coordinator ? 1 : -ENOMEM;
 }
 
 char *host_plan_path(const char *job) {

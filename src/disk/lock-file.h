@@ -11,7 +11,7 @@
 #define HOST_LOCK_PATH DHETCD_HOST_DIR "/lock.json"
 
 typedef struct HostLock {
-        char *job, *holder;
+        char *job, *coordinator;
         uint64_t since_usec;
 } HostLock;
 

@@ -159,7 +159,7 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
                 return r;
 
         if (!answer->member || answer->member->id == 0)
-                return etcd_malformed(endpoint, q.method, "no member; look at the member list for what was added",
+                return etcd_malformed(endpoint, q.method, "no member; check the member list for what was added",
                                       reterr);
         /* An etcd before 3.4 does not know learners, and takes the request as one for a voter. */
         if (!answer->member->is_learner)

@@ -26,7 +26,7 @@ static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **r
                         return 0;
                 if (r == -EBUSY && host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) >= 0 &&
                     preflight_check_lock(h->address, json_get_string(json_object_get(records, "lock"), "job"),
-                                         json_get_string(json_object_get(records, "lock"), "holder"), reterr) < 0)
+                                         json_get_string(json_object_get(records, "lock"), "coordinator"), reterr) < 0)
                         return -EBUSY;
                 if (r != -EBUSY || !w->wait || now_boot() >= deadline)
                         return fail(reterr, r, "%s", error_text(why, r));
@@ -42,7 +42,7 @@ int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
         int r;
 
-        r = work_set_holder(w, reterr);
+        r = work_set_coordinator(w, reterr);
         if (r >= 0)
                 r = work_portable_plan(w, &plan, reterr);
         if (r < 0)

@@ -25,7 +25,7 @@ static void warn_of_locks(Work *w) {
         FOREACH_HOST (h, w)
                 if (h->facts.lock.job)
                         warn(w, "%s is locked by job %s of %s: this one would wait for it", h->address,
-                             h->facts.lock.job, h->facts.lock.holder ?: "?");
+                             h->facts.lock.job, h->facts.lock.coordinator ?: "?");
 }
 
 static void warn_of_version(Work *w, const json_t *cluster) {

@@ -14,13 +14,13 @@ extern const Step step_preflight, step_lock, step_backup, step_generate, step_un
 struct Work;
 int lock_hosts(struct Work *w, uint64_t timeout, char **reterr);
 
-extern const Step step_rescue_look, step_rescue_lock, step_rescue_stop, step_rescue_data, step_rescue_config,
+extern const Step step_rescue_probe, step_rescue_lock, step_rescue_stop, step_rescue_data, step_rescue_config,
         step_rescue_start, step_rescue_release, step_rescue_verify;
 
-extern const Step step_repair_look, step_repair_lock, step_repair_config, step_repair_owner, step_repair_verify,
+extern const Step step_repair_probe, step_repair_lock, step_repair_config, step_repair_owner, step_repair_verify,
         step_repair_learner;
 
 extern const Step step_install, step_install_again;
 
-extern const Step step_remove_look, step_remove_lock, step_remove_member, step_remove_stop, step_remove_verify,
+extern const Step step_remove_probe, step_remove_lock, step_remove_member, step_remove_stop, step_remove_verify,
         step_remove_dead;

@@ -334,7 +334,7 @@ int work_portable_plan(Work *w, json_t **ret, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be read: %s", trust, strerror(-r));
 
-        *ret = json_pack("{ss sO sO ss sb}", "holder", work_this_host(w)->address, "job", job, "plan", plan,
+        *ret = json_pack("{ss sO sO ss sb}", "coordinator", work_this_host(w)->address, "job", job, "plan", plan,
                          "authorities", authorities, "revert", w->revert == REVERT_GOES);
         return *ret ? 0 : -ENOMEM;
 }
@@ -443,13 +443,13 @@ size_t work_members_after(const Work *w) {
         return n;
 }
 
-int work_set_holder(Work *w, char **reterr) {
+int work_set_coordinator(Work *w, char **reterr) {
         Host *own = work_this_host(w);
 
         if (!own)
                 return fail(reterr, -ENODEV, "this host is not one of the job's");
         FOREACH_PLANNED (h, w)
-                if (host_client_set_holder(h->client, own->address) < 0)
+                if (host_client_set_coordinator(h->client, own->address) < 0)
                         return -ENOMEM;
         return 0;
 }

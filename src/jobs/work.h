@@ -125,7 +125,7 @@ int work_save_plan(Work *w, char **reterr) _must_check_;
 int work_load_plan(Work *w, char **reterr) _must_check_;
 
 /* From now on the calls to the hosts say that this host works on the job. */
-int work_set_holder(Work *w, char **reterr) _must_check_;
+int work_set_coordinator(Work *w, char **reterr) _must_check_;
 
 /* The plan as every host keeps it (host_lock()), so that another one can take the job over. Caller frees. */
 int work_portable_plan(Work *w, json_t **ret, char **reterr) _must_check_;

@@ -24,9 +24,9 @@
 struct HostClient {
         char *address;
         bool local;
-        char **command; /* ssh's; NULL for the local bus */
-        char *holder;   /* who works on the transactions of the calls; NULL: it is not said */
-        char *unusable; /* why there can be no ssh command; every call says so */
+        char **command;    /* ssh's; NULL for the local bus */
+        char *coordinator; /* who works on the transactions of the calls; NULL: it is not said */
+        char *unusable;    /* why there can be no ssh command; every call says so */
         int cancel_fd;
         HostAway on_away; /* or NULL */
         void *on_away_userdata;
@@ -60,7 +60,7 @@ HostClient *host_client_free(HostClient *h) {
                 return NULL;
         host_client_disconnect(h);
         strv_free(h->command);
-        free(h->holder);
+        free(h->coordinator);
         free(h->unusable);
         free(h->address);
         free(h);
@@ -80,13 +80,13 @@ void host_client_set_away(HostClient *h, HostAway callback, void *userdata) {
         h->on_away_userdata = userdata;
 }
 
-int host_client_set_holder(HostClient *h, const char *holder) {
-        char *copy = strdup(holder);
+int host_client_set_coordinator(HostClient *h, const char *coordinator) {
+        char *copy = strdup(coordinator);
 
         if (!copy)
                 return -ENOMEM;
-        free(h->holder);
-        h->holder = copy;
+        free(h->coordinator);
+        h->coordinator = copy;
         return 0;
 }
 
@@ -369,7 +369,7 @@ int host_client_call(HostClient *h, const char *method, json_t *request, uint64_
         _cleanup_free_ char *text = NULL;
         int r;
 
-        if (!request || (h->holder && json_object_set_new(request, "by", json_string(h->holder)) < 0))
+        if (!request || (h->coordinator && json_object_set_new(request, "by", json_string(h->coordinator)) < 0))
                 return -ENOMEM;
         text = json_to_text(request, JSON_COMPACT);
         if (!text)

@@ -6,7 +6,7 @@
 
 #include "host-client.h"
 
-/* `request` is an object, and is taken; "by" is added to it where host_client_set_holder() said who works on the jobs.
+/* `request` is an object, and is taken; "by" is added to it where host_client_set_coordinator() said who works on the jobs.
  * *ret (may be NULL) is the answer, an object. Fails as host-client.h says. */
 int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
                      char **reterr) _must_check_;

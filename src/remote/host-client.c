@@ -113,11 +113,12 @@ int host_script_output(HostClient *h, const char *job, const char *step, const c
 
 /* ---- what a host keeps of a job ---- */
 
-int host_lock(HostClient *h, const char *job, const char *holder, json_t *options, uint64_t timeout, char **reterr) {
+int host_lock(HostClient *h, const char *job, const char *coordinator, json_t *options, uint64_t timeout,
+              char **reterr) {
         json_t *request = options ?: json_object();
 
         if (!request || json_object_set_new(request, "job", json_string(job)) < 0 ||
-            json_object_set_new(request, "holder", json_string(holder)) < 0) {
+            json_object_set_new(request, "coordinator", json_string(coordinator)) < 0) {
                 json_decref(request);
                 return -ENOMEM;
         }
@@ -133,11 +134,12 @@ int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, 
         return host_client_call(h, HOST_METHOD(Recall), request(job, NULL), timeout, ret, reterr);
 }
 
-int host_take_lock(HostClient *h, const char *job, char *const *from, const char *holder, uint64_t timeout,
+int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
                    json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(TakeLock),
-                                json_pack("{ss so ss}", "job", job, "from", json_from_strv(from), "holder", holder),
-                                timeout, ret, reterr);
+        return host_client_call(
+                h, HOST_METHOD(TakeLock),
+                json_pack("{ss so ss}", "job", job, "from", json_from_strv(from), "coordinator", coordinator), timeout,
+                ret, reterr);
 }
 
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,

@@ -48,7 +48,7 @@ void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on no
 typedef void (*HostAway)(void *userdata, const char *address, uint64_t until);
 void host_client_set_away(HostClient *h, HostAway callback, void *userdata);
 /* Who works on the jobs of the calls: where another does, they fail with -ESTALE. */
-int host_client_set_holder(HostClient *h, const char *holder) _must_check_;
+int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 
 /* Each call is a method of that name with one JSON object, whose members are named here as arguments, "job" and "step"
  * among them, and answers with another. */
@@ -65,30 +65,30 @@ typedef struct HostAdmin {
 } HostAdmin;
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) _must_check_;
 
-/* Lock(job, holder, …): one durable lock a host, taken by one job, which may take it again. holder: the address of the
+/* Lock(job, coordinator, …): one durable lock a host, taken by one job, which may take it again. coordinator: the address of the
  * job's host. `options` (taken; NULL: none) may have
  *   "plan"        kept as host/JOB/plan.json, it is what another host needs to take the job over:
  *                 { "job": { "job", "kind", "nodes", "options", "uid", "user", "queued_usec" }, "plan": {…},
  *                   "authorities": PEM, "revert": b (it has succeeded, and is being rolled back) }
  *   "instead_of"  the job whose lock this one takes over; it has it again where this one is rolled back
  *   "reopen"      true: the job has ended here, and is to be rolled back
- * -EBUSY: the text names job and holder.
- * Unlock(job, outcome): the job has ended here, "succeeded" or "rolled-back", and nobody but `holder` can change
+ * -EBUSY: the text names job and coordinator.
+ * Unlock(job, outcome): the job has ended here, "succeeded" or "rolled-back", and nobody but `coordinator` can change
  * anything for it any more. */
-int host_lock(HostClient *h, const char *job, const char *holder, json_t *options, uint64_t timeout,
+int host_lock(HostClient *h, const char *job, const char *coordinator, json_t *options, uint64_t timeout,
               char **reterr) _must_check_;
 int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) _must_check_;
 
 /* Recall(job) → what this host knows of a job:
- * { "known": bool (it has the plan), "job": bool (it is the job's own host), "lock": null | { "job", "holder" } (this
+ * { "known": bool (it has the plan), "job": bool (it is the job's own host), "lock": null | { "job", "coordinator" } (this
  *   job's or another's), "outcome": "succeeded"|"rolled-back"|null (once it has ended here), "by": s|null (who ended
  *   it) } */
 int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
 
-/* TakeLock(job, from, holder) → known, locked, outcome, revert: what any of the lost hosts `from` has locked, or
- * nobody, is from now on locked by `holder`, and no other's calls are heeded. Not locked is a host that knows nothing
+/* TakeLock(job, from, coordinator) → known, locked, outcome, revert: what any of the lost hosts `from` has locked, or
+ * nobody, is from now on locked by `coordinator`, and no other's calls are heeded. Not locked is a host that knows nothing
  * of the job (known: false), or where it has ended already; that is `outcome`. `revert` is the plan's. */
-int host_take_lock(HostClient *h, const char *job, char *const *from, const char *holder, uint64_t timeout,
+int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
                    json_t **ret, char **reterr) _must_check_;
 
 /* Snapshot(job, step) → digest: of /etc/etcd/dh, /etc/sysconfig/deephaven/etcd, the dh-etcd unit's files under

@@ -111,7 +111,7 @@ static int damaged(const char *path, json_int_t seq, char **reterr) {
         return fail(reterr, -EBADMSG,
                     "%s: record %" JSON_INTEGER_FORMAT
                     " is damaged, and not as a crash leaves it; nothing is done from "
-                    "such a log. Keep the file, look at it with \"less %s\", and recover by hand from the host's "
+                    "such a log. Keep the file, read it with \"less %s\", and recover by hand from the host's "
                     "snapshots in /var/lib/dhetcd/host",
                     path, seq, path);
 }
@@ -393,7 +393,7 @@ TxnState txn_state_of(const json_t *records) {
                 else if (streq(type, "commit")) {
                         committed = true;
                         state = TXN_FORWARD;
-                } else if (streq(type, "look"))
+                } else if (streq(type, "probe"))
                         state = TXN_FORWARD;
                 else if (streq(type, "revert-refused"))
                         state = end;
@@ -423,7 +423,7 @@ bool txn_is_looking(const json_t *records) {
         for (size_t i = json_array_size(records); i > 0; i--) {
                 const char *type = json_get_string(json_array_get(records, i - 1), "type");
 
-                if (streq(type, "look"))
+                if (streq(type, "probe"))
                         return true;
                 if (streq(type, "revert") || streq(type, "revert-refused"))
                         return false;

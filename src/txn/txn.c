@@ -466,7 +466,7 @@ int txn_recover(Txn *t, char **reterr) {
 int txn_look(Txn *t, char **reterr) {
         if (!t->committed)
                 return fail(reterr, -EINVAL, "nothing of it is left to roll back");
-        return txn_log_append(t->log, "look", NULL, reterr);
+        return txn_log_append(t->log, "probe", NULL, reterr);
 }
 
 int txn_revert(Txn *t, const char *why, char **reterr) {

@@ -4,7 +4,7 @@
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
  * SIGTERM means: put everything back, then end. "follow" brings hosts that were away to the end that the job had
- * without them. "look" changes nothing, and is the main process of dhetcd-look-ID.service. "connect"
+ * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service. "connect"
  * tries, for the daemon, what can be reached.
  *
  * Exit status: 0 succeeded, 1 refused, failed or not begun, 10 rolled back, 11 stuck. */
@@ -68,7 +68,7 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
         if (w->n_hosts == 0) {
                 r = work_load_plan(w, reterr);
                 if (r >= 0)
-                        r = work_set_holder(w, reterr);
+                        r = work_set_coordinator(w, reterr);
                 if (r < 0)
                         return r;
         }
@@ -166,7 +166,7 @@ static int follow(Work *w, char **reterr) {
         int r = work_load_plan(w, reterr);
 
         if (r >= 0)
-                r = work_set_holder(w, reterr);
+                r = work_set_coordinator(w, reterr);
         if (r >= 0)
                 r = work_open_etcd(w, reterr);
         if (r >= 0)
@@ -301,7 +301,7 @@ int main(int argc, char *argv[]) {
         if (argc == 2 && streq(argv[1], "failpoints"))
                 return list_failpoints();
 #endif
-        if (argc == 3 && streq(argv[1], "look")) {
+        if (argc == 3 && streq(argv[1], "probe")) {
                 cancel_fd = open_cancel_fd();
                 return look_and_tell(argv[2], cancel_fd);
         }
@@ -310,7 +310,7 @@ int main(int argc, char *argv[]) {
         if (parse(argc, argv, &verb, &budget) < 0) {
                 fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow JOB\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
-                                "       dhetcd-worker look REQUEST\n"
+                                "       dhetcd-worker probe REQUEST\n"
                                 "       dhetcd-worker connect [https://ADDRESS:PORT]...\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;

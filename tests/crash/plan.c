@@ -284,7 +284,7 @@ static int undo(void *world, char **reterr) {
 }
 
 static const Step all[] = {
-        { .name = "look", .title = "Looking", .refuses = true, .check = look },
+        { .name = "probe", .title = "Looking", .refuses = true, .check = look },
         { .name = "lock", .title = "Locking", .apply = lock_apply },
         { .name = "config", .title = "Editing", .changes = CHANGES, .apply = config_apply },
         { .name = "clients", .title = "Unpacking", .changes = CHANGES, .apply = clients_apply },

@@ -194,13 +194,13 @@ static const struct {
           "has ended there",
           "Unlock s 12345678",
           true,
-          { { F "lock", "{'job':'12345678','holder':'10.0.0.1'}" } } },
+          { { F "lock", "{'job':'12345678','coordinator':'10.0.0.1'}" } } },
         { "lock-left",
           "10.0.0.2",
           "does not answer",
           "--takeover 12345678",
           false,
-          { { F "lock", "{'job':'12345678','holder':'10.0.0.7'}" } } },
+          { { F "lock", "{'job':'12345678','coordinator':'10.0.0.7'}" } } },
         { "job-stuck",
           "10.0.0.2",
           "broken",
@@ -353,7 +353,7 @@ static void test_all(void **state) {
 static void test_plain(void **state) {
         _cleanup_json_ json_t *facts = healthy(), *findings = NULL;
 
-        set(facts, F "lock", "{'job':'1; reboot','holder':'10.0.0.1'}");
+        set(facts, F "lock", "{'job':'1; reboot','coordinator':'10.0.0.1'}");
         set(facts, F "data_directory.path", "'/x$(reboot)'");
         set(facts, F "data_owners.0.uid", "0");
         findings = doctor_examine(facts);

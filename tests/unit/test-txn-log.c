@@ -262,7 +262,7 @@ static void test_state(void **state) {
                 { "[{'type':'end','state':'rolled-back','why':'y'}]", TXN_ROLLED_BACK, "y" },
                 { "[{'type':'end','state':'refused','why':'z'}]", TXN_REFUSED, "z" },
                 { "[{'type':'end','state':'failed','why':'z'}]", TXN_FAILED, "z" },
-                { "[{'type':'commit'},{'type':'end','state':'failed'},{'type':'look'},{'type':'revert-refused'}]",
+                { "[{'type':'commit'},{'type':'end','state':'failed'},{'type':'probe'},{'type':'revert-refused'}]",
                   TXN_FAILED, NULL },
                 { "[{'type':'end','state':'from the future'}]", TXN_STUCK, NULL },
                 { "[{'type':'end','state':'stuck'},{'type':'undo'}]", TXN_UNDOING, NULL },

@@ -97,7 +97,7 @@ int verb_cluster(int argc, char **argv) {
         password_agent_open();
         k = client_open(&bus);
         if (k == EXIT_DONE)
-                k = client_ask(bus, "Look", NULL, &v);
+                k = client_ask(bus, "Probe", NULL, &v);
         if (k != EXIT_DONE)
                 return k;
         if (json_get_string(v, "error")) {

@@ -70,15 +70,15 @@ static int busy(HostOperation *op, const HostLock *lock) {
                 strftime(when, sizeof(when), "%F %T %Z", &tm);
         op->error_name = DHETCD_ERROR_BUSY;
         return fail(&op->why, -EBUSY, "locked by job %s of %s since %s; see there: dhetcd show %s", lock->job,
-                    lock->holder, when, lock->job);
+                    lock->coordinator, when, lock->job);
 }
 
-static int taken_over(HostOperation *op, const char *holder, const char *outcome) {
+static int taken_over(HostOperation *op, const char *coordinator, const char *outcome) {
         op->error_name = DHETCD_ERROR_TAKEN_OVER;
         if (outcome)
-                return fail(&op->why, -ESTALE, "job %s was taken over by %s and ended there: %s", op->job, holder,
+                return fail(&op->why, -ESTALE, "job %s was taken over by %s and ended there: %s", op->job, coordinator,
                             outcome);
-        return fail(&op->why, -ESTALE, "job %s is worked on by %s now; see there: dhetcd show %s", op->job, holder,
+        return fail(&op->why, -ESTALE, "job %s is worked on by %s now; see there: dhetcd show %s", op->job, coordinator,
                     op->job);
 }
 
@@ -113,7 +113,7 @@ static int look(HostOperation *op) {
                 return check_outcome(op, NULL);
         if (!streq(lock.job, op->job))
                 return busy(op, &lock);
-        return !op->by || streq(lock.holder, op->by) ? 1 : taken_over(op, lock.holder, NULL);
+        return !op->by || streq(lock.coordinator, op->by) ? 1 : taken_over(op, lock.coordinator, NULL);
 }
 
 int host_lock_check(HostOperation *op) {
@@ -124,9 +124,9 @@ int host_lock_check(HostOperation *op) {
 
 /* ---- locking ---- */
 
-static int write_lock(HostOperation *op, const char *holder) {
-        _cleanup_json_ json_t *lock =
-                json_pack("{ss ss sI}", "job", op->job, "holder", holder, "since_usec", (json_int_t) now_real());
+static int write_lock(HostOperation *op, const char *coordinator) {
+        _cleanup_json_ json_t *lock = json_pack("{ss ss sI}", "job", op->job, "coordinator", coordinator, "since_usec",
+                                                (json_int_t) now_real());
 
         return write_json(op, HOST_LOCK_PATH, lock);
 }
@@ -140,7 +140,7 @@ static int keep_other(HostOperation *op, const char *instead_of) {
 
         if (r < 0 || !streq(lock.job, instead_of))
                 return r < 0 ? r : 0;
-        other = json_pack("{ss ss sI}", "job", lock.job, "holder", lock.holder, "since_usec",
+        other = json_pack("{ss ss sI}", "job", lock.job, "coordinator", lock.coordinator, "since_usec",
                           (json_int_t) lock.since_usec);
         r = write_json(op, kept, other);
         return r < 0 ? r : 1;
@@ -154,12 +154,14 @@ static int check_not_ended(HostOperation *op) {
 }
 
 int host_do_lock(HostOperation *op) {
-        const char *holder = host_operation_string(op, "holder"), *instead_of = host_operation_string(op, "instead_of");
+        const char *coordinator = host_operation_string(op, "coordinator"),
+                   *instead_of = host_operation_string(op, "instead_of");
         const json_t *plan = json_object_get(op->request, "plan");
         bool held = false;
         int r;
 
-        if (!op->job || !holder || address_check(holder) < 0 || (instead_of && !job_id_is_valid(instead_of)) ||
+        if (!op->job || !coordinator || address_check(coordinator) < 0 ||
+            (instead_of && !job_id_is_valid(instead_of)) ||
             (plan && !streq(json_get_string(json_object_get(plan, "job"), "job"), op->job)))
                 return host_operation_refuse(op, "a lock has a job, the address of its host, and that job's plan");
         r = instead_of ? keep_other(op, instead_of) : 0;
@@ -181,9 +183,10 @@ int host_do_lock(HostOperation *op) {
         }
         r = host_room_keep(op->job, &op->why);
         if (r >= 0)
-                r = write_lock(op, holder);
+                r = write_lock(op, coordinator);
         if (r >= 0 && !held)
-                host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Locked by job %s of %s", op->job, holder);
+                host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Locked by job %s of %s", op->job,
+                                     coordinator);
         return r;
 }
 
@@ -211,13 +214,13 @@ static int note_lost(HostOperation *op, json_t *plan, const json_t *lost) {
 
 int host_do_take_lock(HostOperation *op) {
         const json_t *lost = json_object_get(op->request, "from");
-        const char *holder = host_operation_string(op, "holder"), *outcome;
+        const char *coordinator = host_operation_string(op, "coordinator"), *outcome;
         _cleanup_json_ json_t *plan = NULL, *ended = NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
         bool ours;
         int r;
 
-        if (!op->job || !holder || address_check(holder) < 0 || json_array_size(lost) == 0)
+        if (!op->job || !coordinator || address_check(coordinator) < 0 || json_array_size(lost) == 0)
                 return host_operation_refuse(op, "a lock is taken for a job, from some hosts to another");
         plan = host_plan_read(op->job);
         ended = host_outcome_read(op->job);
@@ -238,20 +241,20 @@ int host_do_take_lock(HostOperation *op) {
         }
         if (r > 0 && !ours)
                 return busy(op, &lock);
-        if (ours && streq(lock.holder, holder))
+        if (ours && streq(lock.coordinator, coordinator))
                 return 0;
         if (ours)
-                r = json_has_string(lost, lock.holder) ? 0 : taken_over(op, lock.holder, NULL);
+                r = json_has_string(lost, lock.coordinator) ? 0 : taken_over(op, lock.coordinator, NULL);
         else
                 r = check_outcome(op, lost);
         if (r >= 0)
                 r = note_lost(op, plan, lost);
         if (r >= 0)
-                r = write_lock(op, holder);
+                r = write_lock(op, coordinator);
         if (r < 0)
                 return r;
         host_operation_event(op, EVENT_JOB_TAKEN_OVER, LOG_NOTICE, NULL, "Job %s is worked on by %s from now on",
-                             op->job, holder);
+                             op->job, coordinator);
         return 0;
 }
 
@@ -333,9 +336,10 @@ int host_do_recall(HostOperation *op) {
         r = host_lock_read(&lock, &op->why);
         if (r < 0)
                 return r;
-        op->answer = json_pack("{sb sb so* ss? ss?}", "known", path_exists(plan) != 0, "job", path_exists(own) != 0,
-                               "lock", r > 0 ? json_pack("{ss ss}", "job", lock.job, "holder", lock.holder) : NULL,
-                               "outcome", outcome ? json_get_string(outcome, "outcome") ?: "unknown" : NULL, "by",
-                               json_get_string(outcome, "by"));
+        op->answer =
+                json_pack("{sb sb so* ss? ss?}", "known", path_exists(plan) != 0, "job", path_exists(own) != 0, "lock",
+                          r > 0 ? json_pack("{ss ss}", "job", lock.job, "coordinator", lock.coordinator) : NULL,
+                          "outcome", outcome ? json_get_string(outcome, "outcome") ?: "unknown" : NULL, "by",
+                          json_get_string(outcome, "by"));
         return op->answer ? 0 : -ENOMEM;
 }

@@ -134,6 +134,6 @@ JobRun *job_run_free(JobRun *t);
 char *job_unit_name(const Job *j);
 /* StartTransientUnit. `verb` is of dhetcd-worker. */
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret);
-/* dhetcd-look-ID.service, whose answer is written to `fd`. */
+/* dhetcd-probe-ID.service, whose answer is written to `fd`. */
 #define LOOK_USEC (150 * USEC_PER_SEC) /* how long it may take; the callers wait a little longer */
 int look_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret);

@@ -118,7 +118,7 @@ void manager_follow_jobs(Manager *m) {
         for (size_t i = 0; i < m->queue.n; i++) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
                 const Job *j = m->queue.jobs[i];
-                _cleanup_free_ char *path = format("%s/%s/" JOB_AWAY_FILE, m->jobs_dir, j->id);
+                _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, m->jobs_dir, j->id);
 
                 if (!job_state_is_open(j->state) && j->state != JOB_STUCK && path && path_exists(path) > 0 &&
                     job_unit_message(m->bus, j, "follow", &message) >= 0)

@@ -59,7 +59,7 @@ static void finish(Look *l, const char *error) {
 
         if (error)
                 (void) sd_bus_reply_method_errorf(l->message, DHETCD_ERROR_FAILED,
-                                                  "%s; see \"journalctl -u dhetcd-look-%s\"", error, l->id);
+                                                  "%s; see \"journalctl -u dhetcd-probe-%s\"", error, l->id);
         else
                 (void) sd_bus_reply_method_return(l->message, "s", l->text);
         for (Look **p = &m->looks; *p; p = &(*p)->next)

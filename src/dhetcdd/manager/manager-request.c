@@ -40,13 +40,13 @@ int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *c
 }
 
 int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error) {
-        const Job *holder = manager_running_job(m) ?: job_queue_next(&m->queue);
-        _cleanup_free_ char *what = holder ? job_phrase(job_traits(holder->kind)->doing, holder->nodes) : NULL;
+        const Job *ahead = manager_running_job(m) ?: job_queue_next(&m->queue);
+        _cleanup_free_ char *what = ahead ? job_phrase(job_traits(ahead->kind)->doing, ahead->nodes) : NULL;
 
-        if (!holder)
+        if (!ahead)
                 return 0;
         return sd_bus_error_setf(error, DHETCD_ERROR_BUSY, "Job %s (%s) is %s; wait for its end (dhetcd watch %s)%s",
-                                 holder->id, what ?: "another one", job_state_to_string(holder->state), holder->id,
+                                 ahead->id, what ?: "another one", job_state_to_string(ahead->state), ahead->id,
                                  advice);
 }
 

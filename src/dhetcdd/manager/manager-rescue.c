@@ -24,12 +24,12 @@ int manager_check_rescue(const Manager *m, const json_t *options, char **reterr)
         if (r > 0 && !job_queue_find(&m->queue, lock.job))
                 return fail(reterr, -EINVAL,
                             "This host is locked by job %s of %s. Take it over first: dhetcd recover --takeover %s",
-                            lock.job, lock.holder, lock.job);
+                            lock.job, lock.coordinator, lock.job);
         if (r > 0 && !streq(lock.job, named))
                 return fail(reterr, -EINVAL,
                             "This host is locked by job %s of %s. Should it be ended by the rescue, run \"dhetcd "
                             "rescue %s\"",
-                            lock.job, lock.holder, lock.job);
+                            lock.job, lock.coordinator, lock.job);
         if (!named)
                 return 0;
         j = job_queue_find(&m->queue, named);

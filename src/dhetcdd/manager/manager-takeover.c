@@ -59,8 +59,8 @@ static int look_for(const char *job, Takeover *ret, char **reterr) {
         if (r == 0 || !streq(lock.job, job))
                 return fail(reterr, -EINVAL,
                             "This host is not locked by job %s: it has ended here. See \"dhetcd show %s\" on %s", job,
-                            job, json_get_string(ret->plan, "holder") ?: "its own host");
-        ret->from = TAKE_PTR(lock.holder);
+                            job, json_get_string(ret->plan, "coordinator") ?: "its own host");
+        ret->from = TAKE_PTR(lock.coordinator);
         return 0;
 }
 

@@ -85,11 +85,11 @@ int look_unit_message(sd_bus *bus, const char *id, const char *request, int fd, 
         UnitProperties p;
         int r;
 
-        r = open_worker(bus, "look", id, "Checking the etcd cluster", &p);
+        r = open_worker(bus, "probe", id, "Checking the etcd cluster", &p);
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "exec");
-        unit_property(&p, "ExecStart", "a(sasb)", 1, worker, 3, worker, "look", request, 0);
+        unit_property(&p, "ExecStart", "a(sasb)", 1, worker, 3, worker, "probe", request, 0);
         unit_property(&p, "StandardOutputFileDescriptor", "h", fd);
         unit_property(&p, "RuntimeMaxUSec", "t", LOOK_USEC);
         unit_property_writable(&p, NULL);

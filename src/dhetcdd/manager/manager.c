@@ -77,18 +77,18 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
 
 /* Reports to each queued job what it waits for; logs an event only when that has changed. */
 static void tell_waiting(Manager *m) {
-        const Job *holder = manager_running_job(m);
+        const Job *ahead = manager_running_job(m);
 
-        for (size_t i = 0; holder && i < m->queue.n; i++) {
+        for (size_t i = 0; ahead && i < m->queue.n; i++) {
                 Job *j = m->queue.jobs[i];
-                _cleanup_free_ char *what = job_phrase(job_traits(holder->kind)->noun, holder->nodes), *until = NULL,
+                _cleanup_free_ char *what = job_phrase(job_traits(ahead->kind)->noun, ahead->nodes), *until = NULL,
                                     *text = NULL;
 
                 if (j->state != JOB_QUEUED)
                         continue;
                 if (j->wait_timeout_usec > 0)
                         until = time_of_day_to_string(j->queued_usec + j->wait_timeout_usec);
-                text = format("waiting for job %s (%s)%s%s; place %u in the queue", holder->id, what ?: "running",
+                text = format("waiting for job %s (%s)%s%s; place %u in the queue", ahead->id, what ?: "running",
                               until ? ", until " : "", until ?: "", job_queue_position(&m->queue, j));
                 if (!text || streq(j->text, text))
                         continue;

@@ -405,7 +405,7 @@ static void add_lock(json_t *facts) {
         if (host_lock_read(&lock, NULL) <= 0)
                 return;
         FACT(facts, lock.job, json_string(lock.job));
-        FACT(facts, lock.holder, json_string(lock.holder));
+        FACT(facts, lock.coordinator, json_string(lock.coordinator));
 }
 
 static void add_unit(json_t *facts, const UnitState *u) {

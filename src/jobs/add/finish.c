@@ -70,7 +70,7 @@ static void finish_foresee(void *world, StepForecast *f) {
 
 const Step step_finish = {
         .name = "finish",
-        .title = "Telling every host and its clients of the new members",
+        .title = "Updating the list of members on every host and its clients",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
         .undoes = "only by \"dhetcd rollback\": every host gets its old files back",
         .foresee = finish_foresee,

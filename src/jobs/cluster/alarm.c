@@ -19,8 +19,7 @@ static char *explain(const char *type, const char *on, int64_t revision) {
                               "alarm: " DH_ETCDCTL " alarm disarm; then add it again with empty data: dhetcd add "
                               "--move-data-aside %s",
                               on, on);
-        return format("alarm %s on %s. Look it up in etcd's documentation, then clear it: " DH_ETCDCTL " alarm disarm",
-                      type, on);
+        return format("alarm %s on %s. See etcd's documentation, then clear it: " DH_ETCDCTL " alarm disarm", type, on);
 }
 
 char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata) {

@@ -194,8 +194,8 @@ int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, char **r
         }
         if (m->n != expected)
                 return fail(reterr, -EUCLEAN,
-                            "the member list has %zu members instead of %zu; look with \"etcdctl.sh member list\"",
-                            m->n, expected);
+                            "the member list has %zu members instead of %zu; see \"etcdctl.sh member list\"", m->n,
+                            expected);
         return 0;
 }
 
@@ -266,8 +266,9 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, char **rete
                 if (r != 0)
                         return r < 0 ? fail(reterr, r, "%s", error_text(why, r)) : 0;
                 if (now_boot() >= deadline)
-                        return fail(reterr, -ETIMEDOUT, "%s is not in quorum %" PRIu64 " s after its restart: %s",
-                                    h->address, timeout / USEC_PER_SEC, error_text(why, -ETIMEDOUT));
+                        return fail(reterr, -ETIMEDOUT,
+                                    "%s has not rejoined the cluster %" PRIu64 " s after its restart: %s", h->address,
+                                    timeout / USEC_PER_SEC, error_text(why, -ETIMEDOUT));
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

@@ -112,7 +112,7 @@ static bool a_job_may_own_it(const Doctor *d) {
                 const HostFacts *facts = d->host_facts + i;
 
                 if (json_array_size(facts->open_jobs) > 0 ||
-                    (facts->lock.job && !doctor_host_facts(d, facts->lock.holder)))
+                    (facts->lock.job && !doctor_host_facts(d, facts->lock.coordinator)))
                         return true;
         }
         return false;
@@ -211,18 +211,18 @@ static void other_dhetcd(Doctor *d, const char *address, const HostFacts *facts)
 }
 
 static void lock_left(Doctor *d, const char *address, const HostFacts *facts) {
-        const char *id = facts->lock.job, *holder = facts->lock.holder;
-        const HostFacts *there = doctor_host_facts(d, holder);
+        const char *id = facts->lock.job, *coordinator = facts->lock.coordinator;
+        const HostFacts *there = doctor_host_facts(d, coordinator);
         json_t *f;
 
         if (!id || (there && json_find(there->open_jobs, "job", id)))
                 return;
-        f = doctor_found(d, address, "job %s of %s holds this host, %s (%s/lock.json)", id, holder ?: "?",
+        f = doctor_found(d, address, "job %s of %s holds this host, %s (%s/lock.json)", id, coordinator ?: "?",
                          there ? "and has ended there, or never was" : "which does not answer", DHETCD_HOST_DIR);
         if (there) {
                 doctor_command(f, address, "busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s %s",
                                doctor_plain(id, "JOB"));
-                doctor_fix(f, json_pack("{ss ss}", "job", id, "holder", holder ?: ""));
+                doctor_fix(f, json_pack("{ss ss}", "job", id, "coordinator", coordinator ?: ""));
         } else
                 doctor_command(f, NULL, "dhetcd recover --takeover %s # where that host never comes back",
                                doctor_plain(id, "JOB"));

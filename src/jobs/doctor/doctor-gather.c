@@ -97,7 +97,7 @@ static json_t *examine_host(Work *w, Host *h) {
                          admin ?: json_null(), "admin_error", string_or_null(k, admin_why));
 }
 
-/* Examines them in turn; the list may grow meanwhile by the holders of their locks. */
+/* Examines them in turn; the list may grow meanwhile by the coordinators of their locks. */
 static int examine_hosts(Work *w, json_t *hosts) {
         for (size_t i = 0; i < w->n_hosts; i++) {
                 json_t *host = examine_host(w, w->hosts + i);
@@ -105,7 +105,7 @@ static int examine_hosts(Work *w, json_t *hosts) {
 
                 if (json_array_append_new(hosts, host) < 0)
                         return -ENOMEM;
-                r = add_host(w, w->hosts[i].facts.lock.holder);
+                r = add_host(w, w->hosts[i].facts.lock.coordinator);
                 if (r < 0)
                         return r;
         }

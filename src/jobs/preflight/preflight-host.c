@@ -124,8 +124,8 @@ int preflight_new(const Work *w, const char *address, const HostFacts *facts, ui
         if (streq(state, "in-use") && !w->move_data_aside)
                 return fail(reterr, -ENOTEMPTY,
                             "%s: the data directory %s/%s is not empty, etcd would not join with it (page, "
-                            "Troubleshooting). Look "
-                            "into it, or add the node with --move-data-aside",
+                            "Troubleshooting). "
+                            "Check what is in it, or add the node with --move-data-aside",
                             address, DH_ETCD_DATA_PARENT, w->cluster_id);
         if (free_bytes < 2 * db_size + DISK_MARGIN)
                 return fail(reterr, -ENOSPC,

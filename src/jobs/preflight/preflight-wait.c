@@ -26,10 +26,10 @@ static int wait_while(Work *w, AskHeld ask, void *userdata, char **reterr) {
         }
 }
 
-int preflight_check_lock(const char *host, const char *job, const char *holder, char **reterr) {
+int preflight_check_lock(const char *host, const char *job, const char *coordinator, char **reterr) {
         _cleanup_free_ char *open = NULL;
 
-        if (!job_id_is_valid(job) || !holder || address_is_local(holder) <= 0 || away_is_expected(job))
+        if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0 || away_is_expected(job))
                 return 0;
         open = format("%s/%s/open", DHETCD_JOBS_DIR, job);
         if (open && path_exists(open) == 0) /* a rescue has ended it, which reaches no other host */
@@ -43,15 +43,16 @@ int preflight_check_lock(const char *host, const char *job, const char *holder, 
 }
 
 static int held_by_other(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
-        const char *job = facts->lock.job, *holder = facts->lock.holder;
+        const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
 
         if (!job || streq(job, w->job))
                 return 0;
-        r = w->transaction ? preflight_check_lock(host, job, holder, reterr) : 0; /* beside a look a job may well run */
+        r = w->transaction ? preflight_check_lock(host, job, coordinator, reterr)
+                           : 0; /* beside a look a job may well run */
         if (r < 0)
                 return r;
-        *ret_by = format("%s is locked by job %s of %s; see there: dhetcd show %s", host, job, holder ?: "?", job);
+        *ret_by = format("%s is locked by job %s of %s; see there: dhetcd show %s", host, job, coordinator ?: "?", job);
         return *ret_by ? 1 : -ENOMEM;
 }
 
@@ -84,7 +85,7 @@ static bool has_learner(const EtcdMembers *m) {
         return false;
 }
 
-/* What cannot be asked is no holder: the preflight then says what is wrong with it. */
+/* What cannot be asked is no coordinator: the preflight then says what is wrong with it. */
 static int voter_is_held(Work *w, const EtcdMember *m, char **ret_by, char **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         char address[ADDRESS_MAX];

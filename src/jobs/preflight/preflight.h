@@ -20,7 +20,7 @@ int preflight_look(Work *w, char **reterr) _must_check_;
  * a learner, of the one that holds a voter: it may be that one's. -EBUSY where nobody wants to wait, or too long. */
 int preflight_wait_for_host(Work *w, HostClient *own, HostFacts *facts, char **reterr) _must_check_;
 /* -EBUSY where another job of this very host has that lock: it is stuck, and not tried again while this one works. */
-int preflight_check_lock(const char *host, const char *job, const char *holder, char **reterr) _must_check_;
+int preflight_check_lock(const char *host, const char *job, const char *coordinator, char **reterr) _must_check_;
 int preflight_wait_for_learner(Work *w, EtcdMembers **members, char **reterr) _must_check_;
 
 /* The linearizable member list, of one entry at least, from the first of this host's endpoints that answers. Caller

@@ -14,7 +14,7 @@ bool host_is_away(int error) {
 /* ---- the list ---- */
 
 int away_read_list(const Work *w, json_t **ret, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" JOB_AWAY_FILE, w->dir);
+        _cleanup_free_ char *path = format("%s/" JOB_LOST_HOSTS_FILE, w->dir);
         int r = json_file_read(path, ret, reterr);
 
         if (r != -ENOENT)
@@ -24,13 +24,13 @@ int away_read_list(const Work *w, json_t **ret, char **reterr) {
 }
 
 int away_write_list(const Work *w, const json_t *list, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" JOB_AWAY_FILE, w->dir);
+        _cleanup_free_ char *path = format("%s/" JOB_LOST_HOSTS_FILE, w->dir);
         int r;
 
         if (json_array_size(list) > 0)
                 return json_file_write(path, list, reterr);
         r = path ? unlink_durable(path) : -ENOMEM;
-        return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path ?: JOB_AWAY_FILE, strerror(-r)) : 0;
+        return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path ?: JOB_LOST_HOSTS_FILE, strerror(-r)) : 0;
 }
 
 bool away_is_listed(Work *w, const json_t *list, const Host *h) {
@@ -107,7 +107,8 @@ char *away_missing(Work *w) {
 }
 
 bool away_is_expected(const char *job) {
-        _cleanup_free_ char *path = job_id_is_valid(job) ? format("%s/%s/" JOB_AWAY_FILE, DHETCD_JOBS_DIR, job) : NULL;
+        _cleanup_free_ char *path =
+                job_id_is_valid(job) ? format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, job) : NULL;
 
         return path && path_exists(path) > 0;
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 /* A host that dies in the middle of a job, and never comes back, holds up nobody: the job ends without it, and keeps
- * its address in JOBS-DIR/JOB/away.json. Should it return, dhetcd-recover.timer brings it to the same end. */
+ * its address in JOBS-DIR/JOB/lost-hosts.json. Should it return, dhetcd-recover.timer brings it to the same end. */
 
 #include "jobs/work.h"
 

@@ -66,8 +66,7 @@ static int insist_on_release(Work *w, const TxnLimits *limits, char **reterr) {
                 if (r >= 0)
                         return 0;
                 if (r == -ESTALE || now_boot() >= deadline)
-                        return fail(reterr, r,
-                                    "it stays, and of the look whether it can be taken out a lock is left: %s",
+                        return fail(reterr, r, "nothing was rolled back, but a host is still locked: %s",
                                     error_text(why, r));
                 work_waits(w, deadline, error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
@@ -88,7 +87,8 @@ int work_end_look(Work *w, const TxnLimits *limits, const char *why, char **rete
 }
 
 int work_recover_look(Work *w, const TxnLimits *limits, char **reterr) {
-        int r = work_end_look(w, limits, "it ended while it was looked whether it can be taken out", reterr);
+        int r = work_end_look(w, limits, "the worker ended while it checked whether the job can be rolled back",
+                              reterr);
 
         return r != 0 ? r : TXN_SUCCEEDED;
 }
@@ -98,13 +98,13 @@ int work_check_revert(Work *w, bool force, char **reterr) {
 
         if (r < 0)
                 return r;
-        FAILPOINT("revert", "look", "begun");
+        FAILPOINT("revert", "probe", "begun");
         w->revert = REVERT_LOOKS;
         r = lock_hosts(w, w->wait_timeout, reterr);
-        FAILPOINT("revert", "look", "locked");
+        FAILPOINT("revert", "probe", "locked");
         if (r >= 0)
                 r = check(w, force, reterr);
-        FAILPOINT("revert", "look", "done");
+        FAILPOINT("revert", "probe", "done");
         if (r < 0)
                 return r;
         w->revert = REVERT_GOES; /* whoever takes the job over from here on rolls it back as well */
@@ -113,6 +113,6 @@ int work_check_revert(Work *w, bool force, char **reterr) {
 
 #if DHETCD_FAILPOINTS
 void revert_failpoints(FILE *out) {
-        fprintf(out, "revert.look.begun\nrevert.look.locked\nrevert.look.done\n");
+        fprintf(out, "revert.probe.begun\nrevert.probe.locked\nrevert.probe.done\n");
 }
 #endif

@@ -32,10 +32,10 @@ static int keep(char **where, const char *text) {
 }
 
 /* Who has locked that host for this job, or NULL. */
-static const char *holder_of(const Work *w, const json_t *records) {
+static const char *coordinator_of(const Work *w, const json_t *records) {
         const json_t *lock = json_object_get(records, "lock");
 
-        return streq(json_get_string(lock, "job"), w->job) ? json_get_string(lock, "holder") : NULL;
+        return streq(json_get_string(lock, "job"), w->job) ? json_get_string(lock, "coordinator") : NULL;
 }
 
 /* -EAGAIN where no host that knows the job answers. */
@@ -58,7 +58,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
                                 return -ENOMEM;
                         continue;
                 }
-                by = holder_of(w, records); /* who has it locked goes on with it, however it had ended */
+                by = coordinator_of(w, records); /* who has it locked goes on with it, however it had ended */
                 outcome = by ? NULL : json_get_string(records, "outcome");
                 by = by ?: json_get_string(records, "by");
                 if (by && !streq(by, own)) {
@@ -108,7 +108,7 @@ static int finish_here(Work *w, Host *own, char **reterr) {
         _cleanup_json_ json_t *records = NULL;
         int r = host_recall(own->client, w->job, CALL_TIMEOUT, &records, reterr);
 
-        return r < 0 || !holder_of(w, records) ? r : finish_host(w, own, /* check= */ false, reterr);
+        return r < 0 || !coordinator_of(w, records) ? r : finish_host(w, own, /* check= */ false, reterr);
 }
 
 /* This host on the side of the others, and the job's end. */

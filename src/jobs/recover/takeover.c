@@ -88,8 +88,8 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
 
 /* 1: it has ended. */
 static int take_over_once(Work *w, char **reterr) {
-        _cleanup_free_ char *why =
-                format("its host %s is gone, and %s took it over", w->taken_over_from, work_this_host(w)->address);
+        _cleanup_free_ char *why = format("its host %s is unreachable, and %s took it over", w->taken_over_from,
+                                          work_this_host(w)->address);
         Host *former = former_host(w);
         int r = why ? 0 : -ENOMEM;
         Taken taken = {};

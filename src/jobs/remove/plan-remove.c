@@ -4,7 +4,7 @@
 #include "jobs/steps.h"
 
 static const Step *const steps[] = {
-        &step_remove_look,   /* nothing is changed */
+        &step_remove_probe,  /* nothing is changed */
         &step_remove_lock,   /* every host that answers, with a first snapshot of it */
         &step_backup,        /* etcd's data, kept */
         &step_remove_member, /* the point of no return; the leader has moved away first */

@@ -116,7 +116,7 @@ static int look_at_hosts(Work *w, char **reterr) {
 
 /* ---- the steps ---- */
 
-static int remove_look_apply(void *world, char **reterr) {
+static int remove_probe_apply(void *world, char **reterr) {
         Work *w = world;
         _cleanup_(host_client_freep) HostClient *own = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
@@ -146,11 +146,11 @@ static int remove_look_apply(void *world, char **reterr) {
         return r < 0 ? r : work_save_plan(w, reterr);
 }
 
-const Step step_remove_look = {
-        .name = "remove-look",
+const Step step_remove_probe = {
+        .name = "remove-probe",
         .title = "Checking that the cluster is healthy without the member",
         .refuses = true,
-        .apply = remove_look_apply,
+        .apply = remove_probe_apply,
 };
 
 /* A job that held the hosts before may have changed the cluster. */

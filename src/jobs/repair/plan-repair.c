@@ -4,7 +4,7 @@
 #include "jobs/steps.h"
 
 static const Step *const steps[] = {
-        &step_repair_look,    /* what the doctor finds now, and of it what is safe to fix */
+        &step_repair_probe,   /* what the doctor finds now, and of it what is safe to fix */
         &step_repair_lock,    /* every host that takes part, also from a job that has ended; a first snapshot */
         &step_repair_config,  /* initial-cluster = the voters, state "new" */
         &step_repair_owner,   /* of data directories */

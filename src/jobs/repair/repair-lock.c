@@ -19,7 +19,7 @@ static int lock_host(Work *w, Host *h, json_t *plan, char **reterr) {
 static int repair_lock_apply(void *world, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
         Work *w = world;
-        int r = work_set_holder(w, reterr);
+        int r = work_set_coordinator(w, reterr);
 
         if (r >= 0)
                 r = work_portable_plan(w, &plan, reterr);

@@ -98,7 +98,7 @@ static int save(Work *w, const json_t *facts, json_t *repairs, char **reterr) {
         return r < 0 ? r : work_save_plan(w, reterr);
 }
 
-static int repair_look_apply(void *world, char **reterr) {
+static int repair_probe_apply(void *world, char **reterr) {
         Work *w = world;
         _cleanup_json_ json_t *facts = NULL, *findings = NULL, *repairs = NULL;
         int r;
@@ -120,9 +120,9 @@ static int repair_look_apply(void *world, char **reterr) {
         return save(w, facts, repairs, reterr);
 }
 
-const Step step_repair_look = {
-        .name = "repair-look",
+const Step step_repair_probe = {
+        .name = "repair-probe",
         .title = "Finding what can be fixed",
         .refuses = true,
-        .apply = repair_look_apply,
+        .apply = repair_probe_apply,
 };

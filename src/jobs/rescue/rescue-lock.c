@@ -10,8 +10,8 @@
 static int rescue_lock_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
-        const char *stuck = json_get_string(txn_recall(w->transaction, "lock"), "job"); /* found by rescue-look */
-        int r = work_set_holder(w, reterr);
+        const char *stuck = json_get_string(txn_recall(w->transaction, "lock"), "job"); /* found by rescue-probe */
+        int r = work_set_coordinator(w, reterr);
 
         own->asked_lock = true;
         if (r >= 0)

@@ -77,14 +77,14 @@ static int check_data_is_inside(const Work *w, const HostFacts *facts, char **re
 }
 
 static int check_host(const Work *w, const HostFacts *facts, char **reterr) {
-        const char *holder = facts->lock.job;
+        const char *coordinator = facts->lock.job;
 
         if (!streq(facts->unit.load_state, "loaded"))
                 return fail(reterr, -ENOENT, "this host is no member: there is no %s", DH_ETCD_UNIT);
-        if (holder && !streq(holder, w->rescue.job))
+        if (coordinator && !streq(coordinator, w->rescue.job))
                 return fail(reterr, -EBUSY,
-                            "job %s has locked this host. Should it end with the rescue: dhetcd rescue %s", holder,
-                            holder);
+                            "job %s has locked this host. Should it end with the rescue: dhetcd rescue %s", coordinator,
+                            coordinator);
         if (facts->data_directory.refused)
                 return fail(reterr, -EACCES, "%s", facts->data_directory.refused);
         if (!w->rescue.snapshot && !streq(facts->data_directory.state, "in-use"))
@@ -271,7 +271,7 @@ static int check_quorum(Work *w, RescueView *v, char **reterr) {
                 return 0;
         r = v->quorum.leader ? etcd_member_list(w->etcd, v->own->client_url, true, ETCD_TIMEOUT, &members, NULL) : -1;
         return fail(reterr, -EINVAL,
-                    "%s: %zu of %zu members answer. A rescue would only lose data; look with: "
+                    "%s: %zu of %zu members answer. A rescue would only lose data; see: "
                     "etcdctl.sh endpoint status --cluster",
                     r >= 0 ? "the cluster has its quorum" : "the quorum is not lost, it comes back by itself",
                     v->quorum.alive, v->quorum.n);
@@ -342,7 +342,7 @@ static int save(Work *w, const RescueView *v, char **reterr) {
         return r < 0 ? r : work_save_plan(w, reterr);
 }
 
-static int rescue_look_apply(void *world, char **reterr) {
+static int rescue_probe_apply(void *world, char **reterr) {
         Work *w = world;
         _cleanup_(host_client_freep) HostClient *own = NULL;
         _cleanup_(view_done) RescueView v = {};
@@ -364,9 +364,9 @@ static int rescue_look_apply(void *world, char **reterr) {
         return save(w, &v, reterr);
 }
 
-const Step step_rescue_look = {
-        .name = "rescue-look",
-        .title = "Looking whether the quorum is lost, and what is left",
+const Step step_rescue_probe = {
+        .name = "rescue-probe",
+        .title = "Checking whether the quorum is lost, and what is left",
         .refuses = true,
-        .apply = rescue_look_apply,
+        .apply = rescue_probe_apply,
 };

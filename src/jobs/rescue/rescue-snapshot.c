@@ -9,7 +9,7 @@
 #include "basic/files/fs.h"
 #include "rescue.h"
 
-#define VERIFIED "snapshot" /* a note in the log: the SHA-256 of the one that rescue-look verified */
+#define VERIFIED "snapshot" /* a note in the log: the SHA-256 of the one that rescue-probe verified */
 
 void rescue_snapshot_done(RescueSnapshot *s) {
         free(s->job);

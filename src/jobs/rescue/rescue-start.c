@@ -64,7 +64,7 @@ bool rescue_has_answered(const Work *w) {
         return txn_recall(w->transaction, "answered");
 }
 
-/* As quorum_is_lost(), of the members that rescue-look found: they may have come back since. This one is stopped. */
+/* As quorum_is_lost(), of the members that rescue-probe found: they may have come back since. This one is stopped. */
 static int is_still_lost(Work *w) {
         _cleanup_(quorum_done) Quorum q = {};
         json_t *voter;

@@ -26,7 +26,7 @@ int rescue_snapshot_remember(Work *w, const RescueSnapshot *s, char **reterr) _m
  * belongs to somebody else: -EBADMSG where it is not the one that was remembered. */
 int rescue_snapshot_take_in(Work *w, RescueSnapshot *s, char **reterr) _must_check_;
 
-/* What rescue-look found. */
+/* What rescue-probe found. */
 typedef struct RescueView {
         HostFacts facts; /* this host's */
         Host *own;

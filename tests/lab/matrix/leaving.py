@@ -21,7 +21,7 @@ class Removal:
 
     faults, uses_up = ("kill-worker", "enospc", "eio", "kill-daemon", "power-job", "power-member", "power-new", "cut-job",
                        "reboot-job"), False
-    kind, adds, steps = "remove", 0, points.Steps("remove-look", "remove-lock", "backup", "remove-member")
+    kind, adds, steps = "remove", 0, points.Steps("remove-probe", "remove-lock", "backup", "remove-member")
     never = ()
     reach = staticmethod(jobs.reach)
 

@@ -11,7 +11,7 @@ from . import daemon, faults, jobs, oracle, points
 from .bench import Site
 from .oracle import need
 
-STEPS = points.Steps("repair-look", "repair-lock", "repair-config", "repair-learner")
+STEPS = points.Steps("repair-probe", "repair-lock", "repair-config", "repair-learner")
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 LOCK = "/var/lib/dhetcd/host/lock.json"
 SPOIL = f"""set -e
@@ -35,7 +35,7 @@ class Spoilt(Site):
         super().up()
         wait_until("a learner is added", self.add_learner, 20, every=1)
         self.exec("dh2", ["sh", "-c", SPOIL])
-        self.write("dh2", LOCK, json.dumps({"job": "12345678", "holder": self.host("dh1").address, "since_usec": 1}),
+        self.write("dh2", LOCK, json.dumps({"job": "12345678", "coordinator": self.host("dh1").address, "since_usec": 1}),
                    0o600)
         return self
 
@@ -66,7 +66,7 @@ def state_of(lab):
     lock = lab.host("dh2").path(LOCK)
     held = json.loads(lock.read_text()) if lock.exists() else None
     return {"hosts": oracle.states(lab), "members": oracle.members(lab), "owners": set(owners.stdout.splitlines()),
-            "keys": oracle.keys(lab), "lock": held and (held["job"], held["holder"]), "doctor": doctor(lab)}
+            "keys": oracle.keys(lab), "lock": held and (held["job"], held["coordinator"]), "doctor": doctor(lab)}
 
 
 class Repair(daemon.AtWork):

@@ -294,23 +294,23 @@ class Doctor(DoctorCase):
         # etcd looks into it every 30 s, and gives up where it may not.
         self.lab.exec("dh2", ["sh", "-c", f"chmod o=rwx {spoilt} && chown root:root {spoilt}"])
         self.addCleanup(self.lab.exec, "dh2", ["sh", "-c", f"chmod o= {spoilt}"])
-        self.lock(holder=address(1))
+        self.lock(coordinator=address(1))
 
-    def lock(self, holder):
+    def lock(self, coordinator):
         """dh2 is locked by a job that nobody knows."""
         self.lab.exec("dh2", ["install", "-d", "-m", "0700", "/var/lib/dhetcd/host"])
-        self.lab.write("dh2", LOCK, json.dumps({"job": "12345678", "holder": holder, "since_usec": 1}), 0o600)
+        self.lab.write("dh2", LOCK, json.dumps({"job": "12345678", "coordinator": coordinator, "since_usec": 1}), 0o600)
 
-    def test_g_lock_whose_holder_is_silent(self):
+    def test_g_lock_whose_coordinator_is_silent(self):
         """It may have to be taken over: this is not fixed unasked."""
         self.lab.write("dh1", CONF, "[ssh]\nConnectTimeoutSec=2\n")
-        self.lock(holder=address(9))
+        self.lock(coordinator=address(9))
         try:
             found = self.examine()
             self.assertEqual({f: found[f]["host"] for f in found}, {"lock-left": address(2), "host-silent": address(9)})
             self.assertIn("--takeover 12345678", found["lock-left"]["command"])
             self.assertFalse(found["lock-left"]["fixable"])
-            self.lock(holder=address(3))  # no member, and asked all the same
+            self.lock(coordinator=address(3))  # no member, and asked all the same
             self.assertTrue(self.wrong("lock-left")["lock-left"]["fixable"])
         finally:
             self.lab.exec("dh2", ["rm", LOCK])

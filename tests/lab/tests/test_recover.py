@@ -402,7 +402,7 @@ class HostGone(RecoverCase):
         list_units = ["systemctl", "list-units", "--all", "--no-legend", "dhetcd-job-*"]
 
         def followed():
-            if list(jobs.glob("*/away.json")):
+            if list(jobs.glob("*/lost-hosts.json")):
                 self.assertEqual(self.dhetcd("recover", "--all").returncode, SUCCEEDED)
                 return False
             return self.lab.exec("dh1", list_units).stdout == ""

@@ -202,7 +202,7 @@ class RevertFaults(LabCase):
     def test_3_a_host_is_away_while_it_looks(self):
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=5\n")
         before, list_before = states(self.lab), members(self.lab)
-        job = self.take_back_until("revert.look.locked")
+        job = self.take_back_until("revert.probe.locked")
         self.lab.cut_power("dh2")
         self.disarm()
         self.wait("the job is stuck", lambda: self.job(job)["state"] == "stuck", 120)

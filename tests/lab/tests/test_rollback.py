@@ -45,7 +45,7 @@ class Faults:
     def test_02_lock_held(self):
         call = ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host"]
         before, list_before = states(self.lab), members(self.lab)
-        self.lab.exec("dh3", [*call, "Lock", "s", '{"job": "0badcafe", "holder": "10.128.1.77"}'])
+        self.lab.exec("dh3", [*call, "Lock", "s", '{"job": "0badcafe", "coordinator": "10.128.1.77"}'])
         try:
             output = self.add(address(4), expect=REFUSED, options=["--no-wait"])
         finally:

@@ -108,7 +108,7 @@ class Takeover(TakeoverCase):
 
     # After it: forward. The new host is kept from its next step, so that the point in time is sure.
     def test_5_after_the_promotion(self):
-        held = '{"job":"0badcafe","holder":"10.128.1.77","since_usec":1}'
+        held = '{"job":"0badcafe","coordinator":"10.128.1.77","since_usec":1}'
         own = []
 
         def hold():
@@ -289,7 +289,7 @@ class TakeoverOfRefusedRevert(TakeoverCase):
         job, plan = self.newest_job()["job"], "/var/lib/dhetcd/host/{}/plan.json"
         kept = json.loads(self.lab.read("dh3", plan.format(job)))
         self.lab.write("dh3", plan.format(job), json.dumps({**kept, "revert": True}), 0o600)
-        self.lab.write("dh3", LOCK, json.dumps({"job": job, "holder": address(1), "since_usec": 1}), 0o600)
+        self.lab.write("dh3", LOCK, json.dumps({"job": job, "coordinator": address(1), "since_usec": 1}), 0o600)
         self.lab.cut_power("dh1")
         done = self.dhetcd("recover", "--takeover", job, host="dh3")
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
