@@ -10,6 +10,7 @@
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
 #include "basic/string-util.h"
+#include "bus/names.h"
 
 static const char *const state_names[_JOB_STATE_MAX] = {
         [JOB_QUEUED] = "queued",     [JOB_RUNNING] = "running",         [JOB_SUCCEEDED] = "succeeded",
@@ -312,4 +313,8 @@ int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_
                 *ret_reason = TAKE_PTR(reason);
         *ret = txn_state_of(records);
         return 0;
+}
+
+char *job_unit_name(const Job *j) {
+        return format(DHETCD_JOB_UNIT, j->id);
 }

@@ -95,3 +95,6 @@ char *job_dir(const Job *j, const char *jobs_dir); /* caller frees */
 /* What its log records; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's sentence or
  * NULL. A log that cannot be read is the error, with its text in *reterr. */
 int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, char **reterr) _must_check_;
+
+/* Returns the name of its worker's unit; NULL on OOM. */
+char *job_unit_name(const Job *j);

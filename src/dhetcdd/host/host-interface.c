@@ -68,8 +68,8 @@ static unsigned count_operations(const HostService *h) {
         return n;
 }
 
-/* The lock comes first: a worker whose job was taken over does not learn what the new one's call has come to. 1: there is
- * nothing to do. */
+/* The lock comes first: a worker whose job was taken over does not get the result of the new one's call.
+ * Returns 1 if there is nothing to do. */
 static int check_lock(HostOperation *op) {
         int r = op->method->flags & METHOD_LOCKED ? host_lock_check(op) : 0;
 

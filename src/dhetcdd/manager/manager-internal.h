@@ -131,7 +131,6 @@ void job_run_cancel(JobRun *t);
 JobRun *job_run_free(JobRun *t);
 
 /* manager-unit.c */
-char *job_unit_name(const Job *j);
 /* StartTransientUnit. `verb` is of dhetcd-worker. */
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret);
 /* dhetcd-probe-ID.service, whose answer is written to `fd`. */

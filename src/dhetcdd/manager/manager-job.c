@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What can be done with a job: add, cancel, recover, roll back and end it. The queue (manager.c) acts on the change in the next turn of the event loop. */
+/* What can be done with a job: add, cancel, recover, roll back and end it. The queue (manager.c) acts on the
+ * change in the next turn of the event loop. */
 
 #include "basic/error.h"
 #include "basic/files/fs.h"

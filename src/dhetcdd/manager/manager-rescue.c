@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Rescue: a job of the kind "rescue", of this host alone. Without yes-i-lose-quorum its transaction ends after the
- * preflight, which reports the plan. A stuck job may have locked the host: then it must be named, and ends with the rescue. */
+ * preflight, which reports the plan. A stuck job may lock the host: then it must be named, and ends with the rescue. */
 
 #include "basic/error.h"
 #include "basic/string-util.h"
@@ -10,8 +10,8 @@
 #include "disk/own-address.h"
 #include "manager-internal.h"
 
-/* The job that has locked this host must be the named one, and stuck; one of another host is taken over first, so that that
- * host does not go on with it when it comes back. */
+/* The job that has locked this host must be the named one, and stuck; one of another host is taken over first, so
+ * that that host does not go on with it when it comes back. */
 int manager_check_rescue(const Manager *m, const json_t *options, char **reterr) {
         const char *named = json_get_string(options, "job");
         _cleanup_(host_lock_done) HostLock lock = {};

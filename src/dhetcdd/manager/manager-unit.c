@@ -28,10 +28,6 @@ static int open_worker(sd_bus *bus, const char *what, const char *id, const char
         return 0;
 }
 
-char *job_unit_name(const Job *j) {
-        return format(DHETCD_JOB_UNIT, j->id);
-}
-
 /* What is stuck is taken up again. The timer does so for a short while only, since it comes again. */
 static void set_retry(UnitProperties *p, const Job *j) {
         _cleanup_(config_freep) Config *config = NULL;
