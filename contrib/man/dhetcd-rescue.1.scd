@@ -29,8 +29,8 @@ restore that was cut short, or the rescue's undo, leaves is beside it with _-fai
 member alone in _initial-cluster_, and, with the member's own data, add *force-new-cluster: true* for one start; start etcd, take
 that line away again, every other byte of _config.yaml_ kept, enable *dh-etcd* where it was, and prove a read and a write. As
 soon as etcd is ready, clients may write, so it only goes forward: etcd is restarted without it, and all of it verified. Before,
-everything can be undone, and is, also where the other members turn out to have a quorum again right before that start. A power cut while etcd
-is started counts as after, as nobody knows whether it was ready by then; unless the others have a quorum once this host is back.
+everything can be undone, and is, also where the other members turn out to have a quorum again right before that start. A power cut or a crash
+of the worker while etcd is started counts as after, as nobody knows whether it was ready by then; unless the others have a quorum again.
 
 The member's own data has all that it acknowledged; with more than two members, choose the survivor that is furthest ahead.
 A snapshot has what was there when its job began (or, a file, when it was taken), the passwords of etcd's users with it. What

@@ -89,6 +89,9 @@ class Client:
     def put(self, key, value, timeout=5):
         return self.call("KV/Put", field(1, key) + field(2, value), timeout)
 
+    def has(self, key, timeout=5):
+        return 2 in dict(grpc.fields(self.call("KV/Range", field(1, key), timeout)))
+
     def put_many(self, pairs, timeout=10):
         """One transaction of at most 120 puts."""
         operations = [field(2, field(2, field(1, k) + field(2, v))) for k, v in pairs]

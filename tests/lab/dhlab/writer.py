@@ -45,7 +45,8 @@ class Writer:
             raise LabError(f"the writer '{self.name}' runs already",
                            hint=f"lab writer --name {self.lab.name} stop")
         self.dir.mkdir(parents=True, exist_ok=True)
-        (self.dir / "acked").unlink(missing_ok=True)
+        for name in ("acked", "missing"):
+            (self.dir / name).unlink(missing_ok=True)
         with open(self.dir / "log", "ab") as log:
             # pylint: disable-next=consider-using-with
             self.child = subprocess.Popen(
@@ -100,7 +101,7 @@ class Writer:
         return text[:text.rfind("\n") + 1].splitlines()
 
     def check(self, expect_writes=1):
-        """Reads all keys back; raises when an acknowledged write is lost. Returns stats()."""
+        """Reads all keys back; raises when an acknowledged write is lost, or was for a moment. Returns stats()."""
         acknowledged = [line.split()[0] for line in self.lines()]
         result = self.stats()
         client = Client(self.lab)
@@ -117,6 +118,9 @@ class Writer:
         if lost:
             raise LabError(f"{len(lost)} of {len(acknowledged)} acknowledged writes are lost, the "
                            f"first is {lost[0]}", hint=f"less {self.dir}/acked")
+        if (self.dir / "missing").exists():
+            raise LabError(f"the acknowledged write {(self.dir / 'missing').read_text()} was missing for a moment",
+                           hint=f"less {self.dir}/log")
         if len(acknowledged) < expect_writes:
             raise LabError(f"only {len(acknowledged)} writes were acknowledged, expected at least "
                            f"{expect_writes}", hint=f"less {self.dir}/log")

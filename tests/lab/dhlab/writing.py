@@ -25,11 +25,16 @@ def write_all_the_time(lab, writer, rate):
     run_id = f"{time.time_ns():x}"
     (writer.dir / "run").write_text(run_id)
     client, number = Client(lab), 0
+    prefix, checked = f"{PREFIX}{writer.name}/{run_id}/", None
     with open(writer.dir / "acked", "a", buffering=1, encoding="ascii") as acked:
         while not stop and time.monotonic() < end and writer.dir.exists():
             began = time.monotonic()
             try:
-                client.put(f"{PREFIX}{writer.name}/{run_id}/{number}", f"write {number}", 1.5)
+                client.put(f"{prefix}{number}", f"write {number}", 1.5)
+                if number > 0 and client.channel is not checked:  # a restarted member may have other data
+                    if not client.has(f"{prefix}{number - 1}", 1.5):
+                        (writer.dir / "missing").write_text(str(number - 1))
+                    checked = client.channel
             except (OSError, ValueError) as e:
                 print(f"{began:.3f} write {number}: {e}", flush=True)
                 client.close()

@@ -317,5 +317,6 @@ class RealHostCase(LabCase):
 
     def check_writes(self):
         """Every test that has added, or rolled back, ends with it."""
+        self.wait("enough writes are acknowledged", lambda: self.writer.stats()["writes"] >= self.writes, 10)
         self.writer.stop()
         return self.writer.check(expect_writes=self.writes)

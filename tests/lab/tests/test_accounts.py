@@ -86,6 +86,19 @@ class AccountCase(LabCase):
                               script.replace("$", "$$")])
         self.addCleanup(self.stop_as, user)
 
+    def start_watching(self):
+        """An operator and nobody ask for the jobs all the time."""
+        self.lab.exec("dh1", ["useradd", "--groups", "dhetcd,systemd-journal", "alice"])
+        for user in ("alice", "nobody"):
+            self.start_as(user, f"""exec &>/tmp/seen-{user}; while sleep 0.5; do
+                for job in $(dhetcd list | grep -owE '[0-9a-f]{{8}}'); do dhetcd show $job; done; dhetcd --json=short list; done""")
+
+    def watched(self):
+        """What they have been shown."""
+        job, paths = self.newest_job()["job"], ("/tmp/seen-alice", "/tmp/seen-nobody")
+        self.wait("both have seen the job", lambda: all(job in self.lab.read("dh1", path) for path in paths), 20)
+        return [self.lab.read("dh1", path) for path in paths]
+
     def stop_as(self, user):
         self.lab.exec("dh1", ["systemctl", "stop", f"other-{user}"], check=False)
 
@@ -221,6 +234,7 @@ class AccountsRescue(AccountCase):
         swap = f"""cd {folder}; while :; do for d in {shlex.quote(name)} .dhetcd-fill; do
             [ -L $d ] && rm $d; rmdir $d 2>/dev/null && ln -s {CANARY}.d $d; done; done"""
         self.start_as("etcd", swap)
+        self.start_watching()
         with Units(self.lab) as units:
             done = self.dhetcd("rescue", "--yes-i-lose-quorum")
             self.stop_as("etcd")
@@ -233,7 +247,7 @@ class AccountsRescue(AccountCase):
                 self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         self.check_exposure(units, "-FillDataDirectory")
         self.assert_voters(1)
-        self.check_planted(done.stdout, done.stderr)
+        self.check_planted(done.stdout, done.stderr, *self.watched())
 
 
 class AccountsWhileJobsRun(AccountCase):
@@ -326,6 +340,7 @@ class AccountsWhileJobsRun(AccountCase):
         for user, names in folders.items():
             self.start_as(user, f"""i=0; while sleep 0.05; do i=$((i+1)); for d in {names}; do
                 echo $i >$d/mess-$((i%9)); mkdir -p $d/mess-d/$((i%9))/x; ln -sfn {CANARY}.d $d/mess-link; done; done""")
+        self.start_watching()
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
         self.add(address(2), expect=ROLLED_BACK)
         self.lab.fix("dh2")
@@ -334,7 +349,7 @@ class AccountsWhileJobsRun(AccountCase):
         self.assert_voters(2)
         for user in folders:
             self.stop_as(user)
-        self.check_planted()
+        self.check_planted(*self.watched())
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ ETC = "/etc/etcd/dh"
 CONFIG = f"{ETC}/latest/config.yaml"
 CLIENTS = "/etc/sysconfig/deephaven/etcd"
 ENDPOINTS = f"{CLIENTS}/client/root/endpoints"
-NOSPACE = 1  # etcd's AlarmType
+NOSPACE, CORRUPT = 1, 2  # etcd's AlarmType
 
 
 class HostCase(RealHostCase):
@@ -32,6 +32,11 @@ class HostCase(RealHostCase):
         for word in words:
             self.assertIn(word, said)
         return said
+
+    def set_proxy(self, *variables, path="/etc/systemd/system.conf.d/proxy.conf", text="[Manager]\nDefaultEnvironment={}\n"):
+        self.lab.write("dh2", path, text.format(" ".join(variables)))
+        self.lab.exec("dh2", ["systemctl", "daemon-reexec"])
+        self.lab.exec("dh2", ["systemctl", "stop", "dhetcdd"])  # it would go by itself after a while
 
     def add_and_check(self):
         self.add(address(2))
@@ -54,7 +59,7 @@ class EditedHostCase(HostCase):
 
     def own_lines(self, host="dh1"):
         """All of config.yaml but what an addition may change."""
-        return [line for line in self.lab.read(host, CONFIG).splitlines() if not line.startswith("initial-cluster:")]
+        return re.sub(r"(?m)^initial-cluster:.*\n(  .*\n)*", "", self.lab.read(host, CONFIG)).splitlines()
 
     def restart(self, *hosts):
         """What a host has on disk is what its etcd runs with."""
@@ -207,6 +212,7 @@ class Paths(EditedHostCase):
             chmod 0644 /etc/ssl/dh-ca.crt
             sed -i 's|^  trusted-ca-file: .*|  trusted-ca-file: /etc/ssl/dh-ca.crt|' {CONFIG}""")
         self.refuse_plan("/etc/ssl/dh-ca.crt", f"Copy it to {ETC}/latest")
+        self.check_writes()
 
     def test_7_other_data_directory(self):
         """Somebody has changed data-dir and not restarted etcd, which a job would do: it would have none of its data."""
@@ -215,6 +221,7 @@ class Paths(EditedHostCase):
         self.refuse_plan("/data/etcd", "etcd runs, but not on")
         self.lab.write("dh1", CONFIG, text)
         self.plan()
+        self.check_writes()
 
     def test_8_labels(self):
         """SELinux's label, other attributes and an ACL stay with a file that is replaced, and come back with it. SELinux asks
@@ -256,10 +263,10 @@ class ClusterCase(HostCase):
     def advertise(self, number, *urls):
         self.edit(f"dh{number}", "advertise-client-urls", ",".join(urls))
 
-    def raise_alarm(self, member):
+    def raise_alarm(self, member, alarm=NOSPACE):
         client = Client(self.lab)
         self.addCleanup(client.close)
-        client.call("Maintenance/Alarm", field(1, 1) + field(2, member) + field(3, NOSPACE))
+        client.call("Maintenance/Alarm", field(1, 1) + field(2, member) + field(3, alarm))
 
     def first_member(self):
         return int(self.lab.members()["members"][0]["ID"])
@@ -375,6 +382,14 @@ class Alarms(ClusterCase):
         self.add(address(2))
         self.check_writes()
 
+    def test_corrupt(self):
+        self.raise_alarm(self.first_member(), CORRUPT)
+        said = self.cluster(expect=1) + self.refuse_plan(f"alarm CORRUPT on {address(1)}", "alarm disarm")
+        self.assertIn("alarm CORRUPT on etcd-1", said)
+        self.assertNotRegex(said, "LOST|rescue")
+        self.lab.etcdctl("dh1", "alarm", "disarm")
+        self.add_and_check()
+
     def test_nearly_full(self):
         """What the clients write while a node is added brings the database near its quota: it is added, and told."""
         quota = 4 << 20
@@ -457,6 +472,14 @@ class Login(HostCase):
         self.plan()
         self.add_and_check()
 
+    def test_other_host_by_option(self):
+        """-H uses the operator's own ssh configuration, but for the session."""
+        self.lab.write("dh1", "/root/.ssh/config", "IdentityFile /etc/dhetcd/ssh/id_ed25519\nRemoteCommand tmux attach\n"
+                       "SessionType none\nStdinNull yes\n", 0o600)
+        done = self.dhetcd("-H", f"root@{address(2)}", "--json=short", "list", timeout=30)
+        self.assertEqual((done.returncode, done.stdout.strip()), (0, "[]"), done.stderr)
+        self.check_writes()
+
     def test_no_login_for_root(self):
         """What a cloud image says, and what an account without a shell does."""
         keys = self.lab.read("dh2", "/root/.ssh/authorized_keys")
@@ -477,11 +500,6 @@ class Login(HostCase):
 class NewHost(HostCase):
 
     sample = 0.5
-
-    def set_proxy(self, *variables, path="/etc/systemd/system.conf.d/proxy.conf", text="[Manager]\nDefaultEnvironment={}\n"):
-        self.lab.write("dh2", path, text.format(" ".join(variables)))
-        self.lab.exec("dh2", ["systemctl", "daemon-reexec"])
-        self.lab.exec("dh2", ["systemctl", "stop", "dhetcdd"])  # it would go by itself after a while
 
     def test_refused(self):
         with self.subTest("masked"):
@@ -527,11 +545,13 @@ class AllAtOnce(EditedHostCase):
 
     def test_harmless_oddities(self):
         self.change("dh1", f"""{MOVE_DATA}{SET}
+            sed -i -e 's|^advertise-client-urls: |&https://10.128.1.90:2379,|' -e 's|^initial-cluster: |&>-\\n  |' {CONFIG}
             mkdir /srv/own; mv /etc/etcd /srv/own/etcd; ln -s /srv/own/etcd /etc/etcd
             mkdir -p /srv{CLIENTS}; cp -a {CLIENTS}/. /srv{CLIENTS}/; mount --bind /srv{CLIENTS} {CLIENTS}
             ln -s /root/.ssh {CLIENTS}/client/old; mkfifo /etc/etcd/dh/pipe; touch -d 1971-01-01 '/etc/etcd/dh/-rf *'""")
         self.sh("dh2", "mkdir -p /srv/etcd; ln -s /srv/etcd /etc/etcd; echo 'echo Welcome' >>/root/.bashrc")
-        self.lab.write("dh1", "/root/.ssh/config", "Host *\n  RemoteCommand /bin/false\n  StdinNull yes\n", 0o600)
+        self.lab.write("dh1", "/root/.ssh/config", SSH_CONFIG, 0o600)
+        self.set_proxy("HTTPS_PROXY=http://10.128.1.90:3128", "NO_PROXY=localhost,10.128.0.0/16")
         self.lab.write("dh1", CONF, "[JOB]\nrequireodd=no\n")
         self.add_and_check()
         self.assertTrue(re.search(r"^data-dir: \"/data/etcd\" +# the big disk$", self.lab.read("dh1", CONFIG), re.M))

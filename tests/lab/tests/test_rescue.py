@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, LabCase, When, address
+from support import SUCCEEDED, CONF, FAILPOINTS, REFUSED, ROLLED_BACK, STUCK, LabCase, When, address
 
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 YES = "--yes-i-lose-quorum"
@@ -267,6 +267,23 @@ class Rescue(RescueCase):
         done = self.dhetcd("recover", job)
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         self.assertEqual(self.key("/while"), "it was stuck")
+        self.bring_dh2_back()
+        self.assert_nothing_left()
+
+    def test_7_worker_never_saw_it_ready(self):
+        """etcd starts, takes a write and is stopped; the worker dies before it gets the answer: the write is kept."""
+        self.lose_dh2()
+        self.disarm()
+        self.addCleanup(self.disarm)
+        self.lab.write("dh1", FAILPOINTS, "host.ManageUnit.ended 3 wait\n", 0o600)  # disable, stop, start
+        self.rescue("--no-block", YES)
+        self.wait("etcd was started", self.is_reached)
+        self.key("/unseen", "acknowledged")
+        self.lab.exec("dh1", ["systemctl", "stop", "dh-etcd"])
+        self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"])
+        self.disarm()
+        self.assertEqual(self.dhetcd("watch", "--quiet", self.newest_job()["job"]).returncode, SUCCEEDED)
+        self.assertEqual(self.key("/unseen"), "acknowledged")
         self.bring_dh2_back()
         self.assert_nothing_left()
 

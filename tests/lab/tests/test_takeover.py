@@ -24,6 +24,24 @@ class TakeoverCase(LabCase):
         return self.newest_job()["job"]
 
 
+class Fenced(LabCase):
+    lab_options = {"hosts": 1, "members": 1}
+
+    @staticmethod
+    def call(method, **request):
+        return ["busctl", "--timeout=15", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", method, "s",
+                json.dumps({"job": "0badcafe", **request})]
+
+    def test_joins_no_running_call(self):
+        """A host that has lost its job is refused, although the new coordinator is making the very same call."""
+        self.lab.break_script("dh1", "enable_dh_etcd_systemd", "hang")
+        self.lab.exec("dh1", self.call("Lock", coordinator=address(2), by=address(2)))
+        self.lab.exec("dh1", ["systemd-run", *self.call("Enable", step="start", by=address(2))])
+        self.wait("the script runs", lambda: self.lab.exec("dh1", ["pgrep", "-x", "sleep"]), 15)
+        done = self.lab.exec("dh1", self.call("Enable", step="start", by=address(3)), check=False)
+        self.assertIn(f"is worked on by {address(2)} now", done.stderr)
+
+
 class Takeover(TakeoverCase):
     slow, sample = 3, 0.25
     lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "same"}}
