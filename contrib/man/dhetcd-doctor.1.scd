@@ -20,8 +20,8 @@ nothing is wrong (notes do not count), 3 where something is, 1 where it could no
 With *--fix*, a job, which *list*, *show* and the journal know, repairs what is *fixable*: lock the hosts, write
 config.yaml (*config-list*, *config-state*; nothing is restarted), give data directories to etcd (*data-owner*), examine all of it
 once more, and last remove a *dead-learner* that has never started, has no data and is no job's. A *lock-left* is
-released. Where any of it fails, all of it is rolled back, and the exit code is the job's; else what is left is shown, and tells the
-exit code. Refused while another job runs or waits. All else is only told with its command. polkit asks for *org.dhetcd1.repair*.
+released. Where any of it fails, all of it is rolled back, and the exit code is the job's; else what is left is shown, and decides the
+exit code. Refused while another job runs or waits. All else is only reported with its command. polkit asks for *org.dhetcd1.repair*.
 
 # FINDINGS
 
@@ -71,7 +71,7 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	A certificate, or a CA, of a member's config.yaml ends within 30 days; it has ended, or is not valid yet.
 
 *lock-left*
-	A host is locked by a job that is not open on its own host. Where that host does not answer, nobody can tell.
+	A host is locked by a job that is not open on its own host. Where that host does not answer, that is not known.
 
 *job-stuck*, *job-open*
 	A job is stuck; one is at work (a note), so that other findings may be its doing.

@@ -27,7 +27,7 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	that the installer's jar can be run again.
 
 	How a node names its host is not documented: it is taken from the nodes that are there, the one key besides roles that
-	each of them has with a value of its own. Where that cannot be told, say it with *--host-key=*.
+	each of them has with a value of its own. Where that is not clear, give it with *--host-key=*.
 
 *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]
 	Steps 2 and 8 of the vendor's page: run the installer's jar, where _cluster.cnf_ lacks what it generates, and
@@ -42,7 +42,7 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	The vendor's page from its first step to its last, as one job: *cnf add*, *install* up to the expected failure, *add*, and *install* to its
 	end. What is so already is skipped: after a failure, once its cause is fixed, the same command does the rest. When the nodes cannot be
 	added, they are taken out again as with *add*; _cluster.cnf_ keeps them (the old one is beside it), and what the installer copied to them
-	stays. Where _cluster.cnf_ names its hosts by name, or *cnf add* could not tell how, enter the new nodes first: it is left as it is, with
+	stays. Where _cluster.cnf_ names its hosts by name, or *cnf add* could not find out how, enter the new nodes first: it is left as it is, with
 	a warning. Where the installer fails, the job has *failed*; nodes that are members by then stay members. The options of *add* hold. For roles of the new nodes run *cnf add* with *--role=* first. polkit asks for *org.dhetcd1.install* alone, which
 	names the nodes: who may have the installer change every host may have them added.
 

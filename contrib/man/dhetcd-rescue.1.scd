@@ -15,7 +15,7 @@ it. As long as a lost member can be brought back with its data, bring it back: t
 needed. Where it cannot (two voters, one dead for good), *dhetcd rescue*, run on a member that survived, makes this member a
 cluster of its own.
 
-Without *--yes-i-lose-quorum* it only looks, and tells: which members answer, this member's data directory, the newest
+Without *--yes-i-lose-quorum* it only checks, and reports: which members answer, this member's data directory, the newest
 snapshot that a job of this host saved and whether its SHA-256 is right, what it would do, what would be lost, and the
 command that does it. It changes nothing and ends with exit code 1. It refuses, with the option too, while a majority of the
 members answers, while another job runs or waits on this host, where this host is no voting member, where this member has

@@ -98,7 +98,7 @@ journal names it.
 *install-again*: "re-run the installer to complete the install"
 	Step 8 of the page, with *dhetcd grow*, after *unlock*. Skipped where *install* had run to its end.
 
-What the installer changes can neither be undone nor be tried again without anybody looking. Where it fails, the job has *failed*: nodes that
+What the installer changes can neither be undone nor be tried again unattended. Where it fails, the job has *failed*: nodes that
 are members by then stay members. Where a later step fails, the nodes are taken out again, and what the installer has copied to the hosts stays.
 
 # REMOVING A MEMBER

@@ -35,7 +35,7 @@ is refused for good, nor while this host shuts down.
 	Takes up what is stuck, for _SECONDS_, or (0) as long as *BudgetSec=* of *dhetcd.conf*(5) says; without the host of _ADDRESS_.
 
 *follow*
-	Brings hosts that were away when the job ended to the same end.
+	Brings hosts that were unreachable when the job ended to the same end.
 
 *revert*
 	Takes the nodes that were added out again: *dhetcd rollback*.
@@ -48,7 +48,7 @@ is refused for good, nor while this host shuts down.
 	Tries a TCP connection to each *https://*_ADDRESS_*:*_PORT_ for 5 seconds at most, and sends nothing; a line for each says what
 	became of it. The main process of *dhetcd-connect-\*.service*, in a sandbox that can write nothing: of a job's *preflight*.
 
-The units of a job can be looked at like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
+The units of a job can be inspected like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
 \--slice=dhetcd.slice*. Afterwards *journalctl DHETCD_JOB=*_JOB_ has all of it.
 
 # EXIT STATUS

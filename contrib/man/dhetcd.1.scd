@@ -48,14 +48,14 @@ state:
 	A step failed, or somebody canceled the job. Everything is as it was before. Fix the cause, and run the same command again.
 
 *failed*
-	Not all could be done, nor put back, and the last line says what is missing: a new node that died once it had a vote; a dead member that
+	It could be neither completed nor rolled back, and the last line says what is missing: a new node that died once it had a vote; a dead member that
 	was removed, though no new one came in its place; or what the vendor's installer has done so far.
 
 *stuck*
 	The job could be neither completed nor rolled back, because a host is unreachable or the quorum is lost. *dhetcd show* _JOB_
 	names what is missing. Bring it back: the job is tried again every 5 minutes, and now with *dhetcd recover* _JOB_.
 
-Where no job tells what is wrong:
+Where no job reports what is wrong:
 
 *dhetcd doctor*
 	names each problem of the cluster and its hosts, and the command that fixes it; see *dhetcd-doctor*(1).
@@ -99,7 +99,7 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 
 *add* _NODE_...
 	Add 1 to 16 hosts, named by their IPv4 or IPv6 addresses, as one job and in this order. Shows the job as *watch* does, and
-	returns when it has ended. The first ^C on a terminal only tells how to go on, the second cancels the
+	returns when it has ended. The first ^C on a terminal only shows how to go on, the second cancels the
 	job; SIGTERM cancels it at once. Both wait for the job's end, which a third ^C no longer does. In a shutdown
 	of this host SIGTERM cancels nothing: the next boot goes on with the job.
 
@@ -131,7 +131,7 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 	Add them at a date, as *systemd.time*(7) has it: "Sat 02:00" is next Saturday. Everything is checked now, as *plan* does, unless
 	*--no-check* is given, and again at the date. The timer, *dhetcd-add@*_NODE_*.timer* of the
 	first node, is enabled and survives a reboot. A date that is missed, because the host was down or slept, is not caught up.
-	It stays listed without a next date until *unschedule* removes it. Else the schedule is gone as soon as its job has begun; see
+	It stays listed without a next date until *unschedule* removes it. Else the schedule is removed as soon as its job has begun; see
 	*--retry*. Without _NODE_: what is scheduled,
 	which *list* and *systemctl list-timers* show, too.
 
@@ -197,7 +197,7 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 	Take the nodes of a job that has ended out of the cluster again, newest first: each leaves the member list while it is
 	alive, its etcd is stopped and its data moved aside, and every host gets the files back that it had before the job.
 	Refused, with nothing changed, when the job is stuck (*recover* it first), when a host was changed since (roll back later jobs first, or see
-	*--force*), is unreachable, or when the cluster is not healthy. A host that becomes unreachable while this is checked holds the job's lock: it
+	*--force*), is unreachable, or when the cluster is not healthy. A host that becomes unreachable while this is checked stays locked by the job: it
 	is waited for, and the job is stuck until it is back and released. Asks on a terminal, see *--yes*.
 
 *recover* _JOB_
@@ -274,7 +274,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: refuse when the cluster would end with an even number of members. Otherwise that is a warning.
 
 *--on=*_DATE_
-	With *schedule*: when, a calendar event of *systemd.time*(7). *systemd-analyze calendar* tells what one means.
+	With *schedule*: when, a calendar event of *systemd.time*(7). *systemd-analyze calendar* shows what one means.
 
 *--until=*_HH:MM_[_:SS_]
 	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: the end of the window, the first time this host's clocks show it. No step is begun that,

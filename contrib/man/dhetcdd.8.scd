@@ -29,7 +29,7 @@ each call, in a sandboxed transient unit:
 	One of the vendor's scripts, started by it. What these can write, and how files are replaced, is in *dhetcd-steps*(7).
 
 On the host where a job was requested it also keeps the queue. A job is done by a
-worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which only looks). When the worker dies of anything, systemd itself
+worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which changes nothing). When the worker dies of anything, systemd itself
 starts the recovery of what it left (*ExecStopPost=*). Only once the unit is gone does *dhetcdd* read the outcome from the
 job's log. So *dhetcdd* may be killed, restarted and updated at any time: it finds the running unit again, and goes
 on with the queue. One thing it forgets then: units of *dhetcd-add@.service*(8) that are started by one command become one job within
@@ -38,7 +38,7 @@ about a second; those that ask after a restart in that second become a job of th
 # SHUTDOWN
 
 While a job runs, *systemd-logind*(8), where it runs, is asked not to shut down (*systemd-inhibit --list*): who is
-not root is refused, and root is told on a terminal. A shutdown that goes ahead does not wait for the job, which is
+not root is refused, and root is warned on a terminal. A shutdown that goes ahead does not wait for the job, which is
 recovered at the next boot.
 
 # AFTER A CRASH
@@ -62,7 +62,7 @@ jobs that a power cut left open and goes on with those that wait.
 A job that could be brought neither forward nor back within *BudgetSec=* ends as stuck, for instance since a host stays away. When
 it goes back, each host that is as it was before is free for other jobs at once.
 Each run of the timer tries it again for *RetryBudgetSec=* (both in *dhetcd.conf*(5)). A try that fails like the one before
-writes no record and is told at priority _info_ only. *dhetcd recover* _JOB_ tries now. For another interval:
+writes no record and is logged at priority _info_ only. *dhetcd recover* _JOB_ tries now. For another interval:
 
 	systemctl edit dhetcd-recover.timer
 
@@ -151,7 +151,7 @@ _/etc/dhetcd/dhetcd.conf_
 	to recover all at once, *nodes* are those of all stuck jobs, and there is no *job*.
 
 *org.dhetcd1.remove-node*
-	Remove a member from the cluster, and cancel that before it is gone. Details: *nodes*, *kind*.
+	Remove a member from the cluster, and cancel that before it is removed. Details: *nodes*, *kind*.
 
 *org.dhetcd1.replace-node*
 	Replace a member by a new node. Details: *old*, *nodes*, *kind*.
@@ -175,7 +175,7 @@ _/etc/dhetcd/dhetcd.conf_
 	Schedule a job, and unschedule it. Details: *nodes*, *on*.
 
 *org.dhetcd1.inspect*
-	Look, and change nothing: *dhetcd cluster*, *plan*, *doctor*, and which files a job has changed; and, on each host, the facts that a worker reads.
+	Inspect, and change nothing: *dhetcd cluster*, *plan*, *doctor*, and which files a job has changed; and, on each host, the facts that a worker reads.
 
 *org.dhetcd1.host-manage*
 	What a worker does to a host. Detail: *method*. A preflight needs it on
@@ -184,7 +184,7 @@ _/etc/dhetcd/dhetcd.conf_
 Root is allowed without being asked. Everybody else is denied where no rule says otherwise, and the denial is in the journal
 (ACCESS_DENIED of *dhetcd-journal*(7)). Not so what *dhetcdd* is never asked: who may not *systemctl start dhetcd-add@*_ADDRESS_ is
 refused by systemd, by *org.freedesktop.systemd1.manage-units*, and only told so. All methods by which a worker
-looks at a host and changes it are refused by the bus itself to all but root and the group *dhetcd-ssh*, whatever polkit's rules say.
+probes a host and changes it are refused by the bus itself to all but root and the group *dhetcd-ssh*, whatever polkit's rules say.
 
 The detail *nodes* has addresses separated by spaces, in the order in which they are added: a rule can allow some of them, as
 _action.lookup("nodes") == "10.128.1.150"_.

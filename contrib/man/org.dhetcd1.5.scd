@@ -134,7 +134,7 @@ One of them is for root at a terminal, too:
 # SIGNALS
 
 *JobChanged*(_s_ job, _s_ state, _s_ text)
-	The state of a job is "queued", "running", "succeeded", "refused" (nothing was changed), "rolled-back", "failed" (not all could be done, nor put back), "stuck",
+	The state of a job is "queued", "running", "succeeded", "refused" (nothing was changed), "rolled-back", "failed" (neither completed nor rolled back), "stuck",
 	"canceled" (nothing was changed), or "rescued" (it was stuck, and a rescue took its place). All but the first two are ends, but a stuck or a
 	succeeded job may run again.
 

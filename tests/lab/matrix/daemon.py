@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The failpoints of dhetcdd: a fault strikes it, or its host, in the midst of what it was asked for. Which of the hosts
+"""The failpoints of dhetcdd: a fault interrupts it, or its host, in the midst of what it was asked for. Which of the hosts
 is a part of the case: daemon:host.Undo.restored/kill-daemon@other."""
 
 import concurrent.futures
@@ -86,7 +86,7 @@ def all_jobs(lab):
 
 
 def ask(lab, point, fault, at, asking):
-    """What who asks is told, if the daemon is struck meanwhile."""
+    """What who asks is told, if the daemon is interrupted meanwhile."""
     reached = faults.file(lab, ".reached", at)
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         asked = pool.submit(lab.exec, lab.roles.job, ["dhetcd", *asking], check=False)
@@ -199,7 +199,7 @@ class Daemon:
 
 
 class AtWork:
-    """A job other than an addition: `plan` has its own points, and of dhetcdd those of the methods `own`, which are struck
+    """A job other than an addition: `plan` has its own points, and of dhetcdd those of the methods `own`, which are interrupted
     on one host; `undoing` are called when the worker has died."""
 
     @staticmethod
@@ -213,7 +213,7 @@ class AtWork:
         if not point.startswith(self.own):
             jobs.arm_for(lab, points.lead_of(point, self.steps), point, fault)
             return
-        at, lines = getattr(lab.roles, self.struck), {lab.roles.job: []}
+        at, lines = getattr(lab.roles, self.target), {lab.roles.job: []}
         if point.startswith(self.undoing):
             lines[lab.roles.job] += points.lead_of("recover", self.steps)
         lines.setdefault(at, []).append(f"{point} {BY_ITSELF.get(fault, 'wait')}")
@@ -223,7 +223,7 @@ class AtWork:
     def reach(self, lab, job, point, fault):
         if not point.startswith(self.own):
             return jobs.reach(lab, job, point, fault)
-        return Daemon.reach(lab, job, point, f"{self.here.get(fault, fault)}@{self.struck}")
+        return Daemon.reach(lab, job, point, f"{self.here.get(fault, fault)}@{self.target}")
 
     def unpave(self, lab, point):
         pass

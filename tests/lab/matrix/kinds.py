@@ -111,7 +111,7 @@ class Pair(Addition):
 
 
 class Taken(Addition):
-    """An addition that was taken over: the host that did so is struck as well, while it recovers the job. Only by the
+    """An addition that was taken over: the host that did so is interrupted as well, while it recovers the job. Only by the
     faults after which it must find its way anew; the other cases have the same recovery, with all faults."""
 
     faults = ("kill-worker", "power-job", "cut-job")
@@ -149,7 +149,7 @@ def of(point):
 
 
 def where(point, fault, turn):
-    """The fault; of the daemon's with the host that it strikes, another one each turn."""
+    """The fault; of the daemon's with the host that it interrupts, another one each turn."""
     kind, name = of(point)
     return kind.where(name, fault, turn) if isinstance(kind, daemon.Daemon) else fault
 

@@ -16,7 +16,7 @@ from .table import Table
 
 NEW_CA_SHARE = 0.15  # of the seeded cases: each member trusts both CAs, so these take longer
 OTHERS = 1  # of the seeded cases is of a rescue, a stuck job or a repair, which take longer, and a lab of their own
-INTERRUPTS = 4  # of a batch of the seeded ones strike at a random time
+INTERRUPTS = 4  # of a batch of the seeded ones inject their fault at a random time
 BATCH = 24  # cases are sorted by the lab they need within so many; with --all within one turn of all points
 
 

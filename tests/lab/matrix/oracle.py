@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The one oracle: what must hold after every case, whatever the fault and wherever it struck."""
+"""The one oracle: what must hold after every case, whatever the fault and wherever it was injected."""
 
 import hashlib
 import json

@@ -16,8 +16,8 @@ TAKEN_OVER_AT = {"": "run.sync.after-intent", "promoted": "run.promote.after-com
 
 
 class Steps(typing.NamedTuple):
-    """Of a plan: what only looks, what locks, the first that changes anything, the point of no return."""
-    look: str
+    """Of a plan: what only checks, what locks, the first that changes anything, the point of no return."""
+    probe: str
     lock: str
     change: str
     commit: str
@@ -103,8 +103,8 @@ def ends(point, fault, steps=ADDITION):
     if step == steps.commit and at != "before-intent":
         asked = at == "after-intent"  # the fault comes before the question, and may leave the worker alive
         return {"succeeded", "rolled-back"} if asked else {"succeeded"}
-    back = {steps.look: {"refused"}, steps.lock: {"refused", "rolled-back"}}.get(step, {"rolled-back"})
+    back = {steps.probe: {"refused"}, steps.lock: {"refused", "rolled-back"}}.get(step, {"rolled-back"})
     if (step, at) == (steps.change, "before-intent"):  # locked, and nothing else
         back = {"refused", "rolled-back"}
-    unwritten = (step, at, fault) == (steps.look, "before-intent", "power-job")  # what has not begun begins after the boot
+    unwritten = (step, at, fault) == (steps.probe, "before-intent", "power-job")  # what has not begun begins after the boot
     return back if fault in faults.FATAL and not unwritten else back | {"succeeded"}

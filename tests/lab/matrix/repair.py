@@ -73,7 +73,7 @@ class Repair(daemon.AtWork):
     faults = ("kill-worker", "enospc", "eio", "kill-daemon", "power-job", "power-member", "cut-job", "reboot-job")
     uses_up = False
     shapes = {"spoilt": Spoilt}
-    plan, steps, own, undoing, struck = "repair", STEPS, OWNS, (), "other"
+    plan, steps, own, undoing, target = "repair", STEPS, OWNS, (), "other"
     here = {"power-member": "power-here", "reboot-job": "reboot-here", "cut-job": "cut-here"}
 
     def shape(self, point, new_ca=False):

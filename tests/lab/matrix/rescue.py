@@ -100,7 +100,7 @@ class Rescue(daemon.AtWork):
     faults = ("kill-worker", "enospc", "eio", "kill-daemon", "power-job", "reboot-job")
     uses_up = True  # whether it is as before is proved by bringing the lost member back
     shapes = {"lost": lambda name: Lost(name, stuck=False)}
-    plan, steps, own, undoing, struck = "rescue", STEPS, MOVES, MOVES[2], "job"
+    plan, steps, own, undoing, target = "rescue", STEPS, MOVES, MOVES[2], "job"
     here = {"power-job": "power-here", "reboot-job": "reboot-here"}
 
     def shape(self, point, new_ca=False):

@@ -11,11 +11,11 @@ from .oracle import need
 
 
 class Stuck(daemon.AtWork):
-    """An addition that is stuck is tried again, in vain: dhetcdd is struck while it writes that down."""
+    """An addition that is stuck is tried again, in vain: dhetcdd is interrupted while it writes that down."""
 
     faults = ("enospc", "eio", "kill-daemon", "power-job", "reboot-job")
     uses_up, shapes = True, {}
-    own, undoing, struck = ("manager.stuck.",), (), "job"
+    own, undoing, target = ("manager.stuck.",), (), "job"
     here = rescue.Rescue.here
 
     def declared(self, lab):

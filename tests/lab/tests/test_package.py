@@ -188,7 +188,7 @@ class Package(LabCase):
         self.lab.write("dh1", opened, "")
         done = by_rpm("-e", "dhetcd")
         self.assertNotEqual(done.returncode, 0)
-        self.assertIn(f"a job is open, or holds this host ({opened})", done.stderr)
+        self.assertIn(f"a job is open, or has locked this host ({opened})", done.stderr)
         done = by_rpm("-U", "--replacepkgs", str(rpm))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertNotRegex(done.stderr, "(?i)warning|error|fail")
@@ -219,7 +219,7 @@ class Package(LabCase):
         job = self.dhetcd("add", "--no-block", address(2)).stdout.strip()
         self.wait("the job holds both hosts", lambda: self.holds_generate(job))
         for host in ("dh1", "dh2"):
-            self.assert_not_removed(host, "a job is open, or holds this host")
+            self.assert_not_removed(host, "a job is open, or has locked this host")
 
         # A new version, an operator's change of a conffile kept, and the job ends well.
         self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf", "# mine\n[job]\nKeepJobs=7\n")

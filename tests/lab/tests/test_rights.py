@@ -246,7 +246,7 @@ class Rights(LabCase):
                          f"dhetcd-add@{address(5)}.service", mode, "0", "0", says="uthentication")
 
     def test_2_ssh_user_sets_no_timer(self):
-        """What a timer asks for is asked for by root, in anybody's name: only dhetcdd sets one."""
+        """What a timer asks for is requested by root, in anybody's name: only dhetcdd sets one."""
         self.refused("dhetcd-ssh", "busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", "SetTimer", "s",
                      json.dumps({"node": address(2), "schedule": {"nodes": [address(2)], "on": NEVER, "uid": 0}}), says=BUS_REFUSES)
 
