@@ -203,6 +203,16 @@ class OneLab(unittest.TestCase):
         with self.assertRaisesRegex(LabError, f"the first is {number}"):
             writer.check()
 
+    def test_writer_sees_what_is_missing_for_a_moment(self):
+        with self.lab.writer(name="watching", rate=0.2) as writer:
+            key = f"/lab-writer/watching/{(writer.dir / 'run').read_text()}/0"
+            self.lab.etcdctl("dh1", "del", key)
+            while len(writer.lines()) < 2 and writer.stats()["longest_gap"] < 20:
+                time.sleep(0.1)
+            self.lab.etcdctl("dh1", "put", key, "write 0")
+        with self.assertRaisesRegex(LabError, "write 0 was missing for a moment"):
+            writer.check()
+
     def test_break_modes(self):
         lab = self.lab
         made = self.lab.exec("dh1", ["cat", "/etc/sysconfig/deephaven/etcd/dh_etcd_config.tgz"],
