@@ -76,7 +76,7 @@ typedef struct Reader {
         int error; /* -ENOMEM */
 } Reader;
 
-static void note(Reader *r, char ***list, const char *what, const char *detail) {
+static void note_problem(Reader *r, char ***list, const char *what, const char *detail) {
         _cleanup_free_ char *text = format("%s:%u: %s%s", r->path, r->line, what, detail);
 
         if (!text || strv_append(list, text) < 0)
@@ -200,17 +200,17 @@ static int on_key(void *userdata, const char *section, const char *name, const c
                         _cleanup_free_ char *what = format("%s= %s, not ", name, wrong);
                         _cleanup_free_ char *quoted = format("\"%s\"", value);
 
-                        note(r, &r->errors, what ?: name, quoted ?: value);
+                        note_problem(r, &r->errors, what ?: name, quoted ?: value);
                 }
                 return 1;
         }
 
         _cleanup_free_ char *full = format("[%s] %s", section, name);
-        note(r, &r->warnings, "unknown setting, ignored: ", full ?: name);
+        note_problem(r, &r->warnings, "unknown setting, ignored: ", full ?: name);
         return 1;
 }
 
-static char *on_line(char *buffer, int size, void *stream) {
+static char *read_config_line(char *buffer, int size, void *stream) {
         Reader *r = stream;
         size_t n;
         int c;
@@ -221,13 +221,13 @@ static char *on_line(char *buffer, int size, void *stream) {
         n = strlen(buffer);
 
         if (n > 0 && buffer[n - 1] != '\n' && (c = fgetc(r->file)) != EOF) {
-                note(r, &r->errors, "the line is too long", "");
+                note_problem(r, &r->errors, "the line is too long", "");
                 while (c != EOF && c != '\n')
                         c = fgetc(r->file);
                 return strcpy(buffer, "\n");
         }
         if ((*buffer == ' ' || *buffer == '\t') && !strchr("\r\n;#", buffer[strspn(buffer, " \t")])) {
-                note(r, &r->errors, "the line begins with a space, remove it", "");
+                note_problem(r, &r->errors, "the line begins with a space, remove it", "");
                 return strcpy(buffer, "\n");
         }
         return buffer;
@@ -243,10 +243,10 @@ static int read_one(Reader *r, const char *path) {
         r->file = file;
         r->path = path;
         r->line = 0;
-        line = ini_parse_stream(on_line, r, on_key, r);
+        line = ini_parse_stream(read_config_line, r, on_key, r);
         if (line > 0) { /* no handler returned 0, so it is a line inih could not split */
                 r->line = (unsigned) line;
-                note(r, &r->errors, "neither a [section] nor a Key=value", "");
+                note_problem(r, &r->errors, "neither a [section] nor a Key=value", "");
         } else if (line < 0)
                 return -ENOMEM;
 
@@ -267,7 +267,7 @@ static int set_defaults(Config *c) {
 }
 
 /* What may not stay empty goes back to its default; the identity's default counts only where the file is. */
-static int complete(Config *c) {
+static int fill_defaults(Config *c) {
         int r;
 
         if (!c->ssh_user && !(c->ssh_user = strdup("root")))
@@ -282,7 +282,7 @@ static int complete(Config *c) {
         return 0;
 }
 
-static int read_all(Reader *r, const char *dir, char **reterr) {
+static int read_config_files(Reader *r, const char *dir, char **reterr) {
         _cleanup_free_ char *main_file = format("%s/%s", dir, CONFIG_FILE);
         _cleanup_free_ char *dropins = format("%s/%s", dir, CONFIG_DROPIN_DIR);
         _cleanup_strv_ char **names = NULL;
@@ -326,7 +326,7 @@ int config_load(const char *dir, Config **ret, char ***ret_warnings, char **rete
         if (!c->sources)
                 return -ENOMEM;
 
-        r = read_all(&reader, dir ?: CONFIG_DIR, reterr);
+        r = read_config_files(&reader, dir ?: CONFIG_DIR, reterr);
         errors = reader.errors;
         warnings = reader.warnings;
         if (r < 0)
@@ -335,7 +335,7 @@ int config_load(const char *dir, Config **ret, char ***ret_warnings, char **rete
                 joined = strv_join(errors, "; ");
                 return fail(reterr, -EINVAL, "%s", joined ?: errors[0]);
         }
-        r = complete(c);
+        r = fill_defaults(c);
         if (r < 0)
                 return r;
 

@@ -12,7 +12,7 @@
 #define DIFF_SECONDS 10U
 
 /* The text as a file in memory, which programs that are started inherit: it may be a secret, and is on no disk. */
-static int hold(const char *text) {
+static int text_to_memfd(const char *text) {
         _cleanup_close_ int fd = memfd_create("text", 0);
         int r = fd < 0 ? -errno : write_all(fd, text, strlen(text));
 
@@ -20,7 +20,7 @@ static int hold(const char *text) {
 }
 
 int diff_texts(const char *old, const char *new, const char *path, char **ret) {
-        _cleanup_close_ int old_fd = hold(old), new_fd = hold(new);
+        _cleanup_close_ int old_fd = text_to_memfd(old), new_fd = text_to_memfd(new);
         _cleanup_free_ char *from = format("/proc/self/fd/%d", old_fd), *to = format("/proc/self/fd/%d", new_fd);
         _cleanup_free_ char *label = format("%s (new)", path), *diff = NULL;
         int r;

@@ -88,7 +88,7 @@ static int read_newest(sd_journal *j, uint64_t since, size_t max, char ***ret, s
         return 0;
 }
 
-static int match(sd_journal *j, const char *field, const char *value) {
+static int add_journal_match(sd_journal *j, const char *field, const char *value) {
         _cleanup_free_ char *m = format("%s=%s", field, value);
 
         return m ? sd_journal_add_match(j, m, 0) : -ENOMEM;
@@ -100,7 +100,7 @@ int journal_read_output(const char *unit, size_t max, char ***ret, size_t *ret_e
 
         r = sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM);
         if (r >= 0)
-                r = match(j, "_SYSTEMD_UNIT", unit);
+                r = add_journal_match(j, "_SYSTEMD_UNIT", unit);
         return r < 0 ? r : read_newest(j, 0, max, ret, ret_earlier);
 }
 
@@ -110,12 +110,12 @@ int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret)
 
         r = sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM);
         if (r >= 0)
-                r = match(j, "_SYSTEMD_UNIT", unit);
+                r = add_journal_match(j, "_SYSTEMD_UNIT", unit);
         if (r >= 0)
                 r = sd_journal_add_disjunction(j);
         if (r >= 0)
-                r = match(j, "_PID", "1");
+                r = add_journal_match(j, "_PID", "1");
         if (r >= 0)
-                r = match(j, "UNIT", unit);
+                r = add_journal_match(j, "UNIT", unit);
         return r < 0 ? r : read_newest(j, since, max, ret, NULL);
 }

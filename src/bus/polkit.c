@@ -148,7 +148,7 @@ static void run_again(Question *q) {
                 (void) sd_bus_reply_method_errno(q->message, r, NULL);
 }
 
-static int on_answer(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
+static int on_polkit_answer(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         Question *q = userdata;
         int authorized = 0, challenge = 0;
 
@@ -193,7 +193,7 @@ static int send_question(Question *q, const char *const *details) {
                 r = sd_bus_message_append(m, "us", interactive ? UINT32_C(1) : UINT32_C(0), /* cancellation_id= */ "");
         if (r < 0)
                 return r;
-        return sd_bus_call_async(q->polkit->bus, &q->slot, m, on_answer, q,
+        return sd_bus_call_async(q->polkit->bus, &q->slot, m, on_polkit_answer, q,
                                  interactive ? ANSWER_TIMEOUT_INTERACTIVE : ANSWER_TIMEOUT);
 }
 

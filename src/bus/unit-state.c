@@ -90,8 +90,8 @@ static int read_properties(sd_bus_message *m, UnitState *s) {
                                                                                                  : -EBADMSG;
 }
 
-static int ask(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
-               sd_bus_message **ret, sd_bus_error *reterr) {
+static int query_systemd(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
+                         sd_bus_message **ret, sd_bus_error *reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = sd_bus_message_new_method_call(bus, &call, SYSTEMD_SERVICE, path, interface, method);
 
@@ -111,12 +111,12 @@ int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr
         int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
 
         if (r >= 0)
-                r = ask(bus, path, "org.freedesktop.DBus.Properties", "GetAll", "", &properties, &e);
+                r = query_systemd(bus, path, "org.freedesktop.DBus.Properties", "GetAll", "", &properties, &e);
         if (r >= 0)
                 r = read_properties(properties, &s);
         if (r < 0)
                 return fail(reterr, r, "systemd cannot be asked about %s: %s", unit, e.message ?: strerror(-r));
-        if (ask(bus, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitFileState", unit, &file, NULL) >= 0)
+        if (query_systemd(bus, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitFileState", unit, &file, NULL) >= 0)
                 (void) (sd_bus_message_read(file, "s", &state) < 0);
         s.unit_file_state = strdup(state);
         if (!s.unit_file_state)

@@ -118,7 +118,7 @@ static bool is_local(const char *verb) {
         return false;
 }
 
-static int check_host(const char *verb) {
+static int check_host_for_verb(const char *verb) {
         if (!args.host || (!is_local(verb) && !args.on)) /* a date is one of the host's own clock */
                 return client_check_host();
         fprintf(stderr, "dhetcd: \"%s\" is not done with -H; run it there: ssh -t %s dhetcd %s\n", verb, args.host,
@@ -199,7 +199,7 @@ static const Option *find_option(int argc, char **argv, Typed *typed) {
         return found;
 }
 
-static void complete(int argc, char **argv) {
+static void print_completions(int argc, char **argv) {
         Typed typed = { .word = argv[argc - 1], .text = argv[argc - 1] };
         const Option *option = find_option(argc, argv, &typed);
         const Verb *verb;
@@ -235,7 +235,7 @@ static int verb_complete(int argc, char **argv) {
         (void) signal(SIGALRM, give_up);
         (void) alarm(DEADLINE_SECONDS);
         (void) setvbuf(stdout, NULL, _IOLBF, 0);
-        complete(argc, argv);
+        print_completions(argc, argv);
         return EXIT_DONE;
 }
 
@@ -260,7 +260,7 @@ static int run_verb(int argc, char **argv) {
         }
         k = options_check(v->name);
         if (k == EXIT_DONE)
-                k = check_host(v->name);
+                k = check_host_for_verb(v->name);
         return k == EXIT_DONE ? v->run(argc, argv) : k;
 }
 

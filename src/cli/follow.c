@@ -34,7 +34,7 @@ typedef struct Follow {
         size_t drawn; /* its lines that are on the screen */
         char *text;   /* the job's, as last reported */
         char *end;    /* its state, once it has ended */
-        bool silence_told;
+        bool silence_reported;
         bool any_line;  /* the journal can be read */
         bool end_shown; /* its newest line is that of its end */
         sigset_t mask;  /* as it was */
@@ -105,7 +105,7 @@ static Colour line_colour(const JournalLine *l) {
         return l->priority == LOG_NOTICE ? COLOUR_BOLD : COLOUR_NONE;
 }
 
-static void print_line(const JournalLine *l) {
+static void print_journal_line(const JournalLine *l) {
         _cleanup_free_ char *when = time_to_string(l->usec, TIME_CLOCK);
 
         printf("%s%s%s ", colour_on(1, COLOUR_GREY), when ?: "", colour_off(1));
@@ -135,7 +135,7 @@ static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         return l->priority <= (l->of_systemd ? LOG_WARNING : LOG_INFO);
 }
 
-static void on_line(void *userdata, const JournalLine *l) {
+static void on_journal_line(void *userdata, const JournalLine *l) {
         static const EventKind ends[] = { EVENT_JOB_SUCCEEDED, EVENT_JOB_REFUSED,  EVENT_JOB_ROLLED_BACK,
                                           EVENT_JOB_STUCK,     EVENT_JOB_CANCELED, EVENT_JOB_RESCUED,
                                           EVENT_JOB_FAILED };
@@ -145,7 +145,7 @@ static void on_line(void *userdata, const JournalLine *l) {
         f->any_line = true;
         if (is_worth_a_line(f, l, end)) {
                 erase(f); /* it comes again below the line */
-                print_line(l);
+                print_journal_line(l);
         }
         if (f->live)
                 live_feed(f->live, l);
@@ -196,12 +196,12 @@ static int leave_to_next_boot(Follow *f) {
 }
 
 /* It is asked again and again, and the job goes on without it; but somebody may have to help it up. */
-static void tell_silence(Follow *f, const sd_bus_error *error) {
+static void report_silence(Follow *f, const sd_bus_error *error) {
         if (!error) {
                 f->answered_at = now_boot();
-                f->silence_told = false;
-        } else if (!f->silence_told && now_boot() >= f->answered_at + SILENCE_USEC) {
-                f->silence_told = true;
+                f->silence_reported = false;
+        } else if (!f->silence_reported && now_boot() >= f->answered_at + SILENCE_USEC) {
+                f->silence_reported = true;
                 (void) client_error(error);
         }
 }
@@ -220,7 +220,7 @@ static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         }
         if (error && sd_bus_error_has_name(error, ERROR_SHUTTING_DOWN) && !args.host)
                 return leave_to_next_boot(f);
-        tell_silence(f, error);
+        report_silence(f, error);
         if (!error && sd_bus_message_read_basic(reply, 's', &text) > 0)
                 v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
         if (v && json_get_string(v, "state") && json_get_string(v, "text"))
@@ -242,7 +242,7 @@ static int connect_bus(Follow *f) {
 }
 
 /* A daemon that has exited is started by it, and knows the job from disk. What fails is tried again. */
-static void ask(Follow *f) {
+static void poll_job(Follow *f) {
         bool open = f->bus && sd_bus_is_open(f->bus) > 0;
 
         f->ask_at = now_boot() + ASK_USEC;
@@ -262,7 +262,7 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
         if (f->end && (f->end_shown || now_boot() >= f->leave_at))
                 return sd_event_exit(f->event, 0);
         if (!f->end && now_boot() >= f->ask_at)
-                ask(f);
+                poll_job(f);
         if (f->live)
                 draw(f);
         (void) sd_event_source_set_time(source, now_boot() + TICK_USEC);
@@ -338,7 +338,7 @@ static int add_signals(Follow *f) {
 /* --- the whole --- */
 
 /* The outcome, where the journal's own last line was not shown, and where scripts want it. */
-static int tell_end(Follow *f) {
+static int print_end(Follow *f) {
         _cleanup_free_ char *line = format("Job %s: %s: %s", f->job, f->end, f->text ?: "");
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_json_ json_t *v = NULL;
@@ -368,7 +368,7 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
                 fprintf(stderr, "dhetcd: Only the job's state is shown. For all of it: ssh -t %s dhetcd watch %s\n",
                         args.host, job);
         if (!args.host && args.json == JSON_OFF && !args.quiet &&
-            journal_follow_new(job, since, on_line, &f, &f.journal) < 0)
+            journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
                 fprintf(stderr, "dhetcd: The journal cannot be read; only the job's state is shown.\n");
         f.live = f.journal && wants_live() ? live_new(job) : NULL;
         r = sd_event_add_time(f.event, &f.tick, CLOCK_BOOTTIME, 0, TICK_USEC / 10, on_tick, &f);
@@ -380,7 +380,7 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
                 return EXIT_SIGNAL + f.signal;
         if (r < 0 || !f.end)
                 return EXIT_FAILED;
-        return tell_end(&f);
+        return print_end(&f);
 }
 
 int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {

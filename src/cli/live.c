@@ -49,7 +49,7 @@ struct Live {
         char *status; /* what the daemon said last */
 };
 
-static void replace(char **s, const char *value) {
+static void replace_string(char **s, const char *value) {
         char *copy = copy_or_null(value);
 
         free(*s);
@@ -121,7 +121,7 @@ static const char *sentence(const char *message) {
 }
 
 void live_status(Live *l, const char *text) {
-        replace(&l->status, text);
+        replace_string(&l->status, text);
 }
 
 void live_end(Live *l, uint64_t usec) {
@@ -136,19 +136,19 @@ void live_feed(Live *l, const JournalLine *line) {
         if (!line->step || line->step_index == 0 || line->of_systemd)
                 return;
         if (line->node || (l->present && line->step_index != l->present->index))
-                replace(&l->node, line->node);
+                replace_string(&l->node, line->node);
         row = find_row(l, line);
         if (!row)
                 return;
         l->count = line->step_count > 0 ? line->step_count : l->count;
         l->present = row;
         set_mark(l, row, line);
-        replace(&row->last, sentence(line->message));
+        replace_string(&row->last, sentence(line->message));
         if (line->host && strv_length(row->hosts) < HOSTS_MAX && !strv_contains(row->hosts, line->host) &&
             strv_append(&row->hosts, line->host) < 0)
                 return;
         if (line->what) {
-                replace(&l->what, line->what);
+                replace_string(&l->what, line->what);
                 l->done = line->done;
                 l->total = line->total;
                 l->rate = line->rate;

@@ -61,7 +61,7 @@ static bool is_host(const char *s) {
 }
 
 /* Adds the host, unless it is there already; "[ADDRESS]:PORT" without its port. -ENOMEM. */
-static int add_host(char ***hosts, char *name) {
+static int add_host_name(char ***hosts, char *name) {
         if (*name == '[') {
                 name++;
                 name[strcspn(name, "]")] = '\0';
@@ -79,7 +79,7 @@ static void add_known_hosts(char ***hosts, const char *path) {
                 char *rest = keys.items[i].hosts, *name;
 
                 while ((name = strsep(&rest, ",")))
-                        (void) add_host(hosts, name);
+                        (void) add_host_name(hosts, name);
         }
 }
 

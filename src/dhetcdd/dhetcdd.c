@@ -69,7 +69,7 @@ static int open_loop(Daemon *d) {
         return r < 0 ? r : 0;
 }
 
-static int open_bus(Daemon *d) {
+static int open_daemon_bus(Daemon *d) {
         int r;
 
         r = sd_bus_open_system(&d->bus);
@@ -86,7 +86,7 @@ static int daemon_start(Daemon *d) {
 
         r = open_loop(d);
         if (r >= 0)
-                r = open_bus(d);
+                r = open_daemon_bus(d);
         if (r >= 0)
                 r = host_new(d->event, d->bus, &d->host);
         if (r >= 0)

@@ -13,7 +13,7 @@
 
 /* ---- the members before and after ---- */
 
-static json_t *read_plan(const char *dir) {
+static json_t *read_job_plan(const char *dir) {
         _cleanup_free_ char *path = format("%s/plan.json", dir);
         json_t *plan = NULL;
 
@@ -26,7 +26,7 @@ static bool was_member(const Job *j, const json_t *host) {
                !(job_traits(j->kind)->adds && strv_contains(j->nodes, json_get_string(host, "address")));
 }
 
-static json_t *is_member(const Job *j, const json_t *host, const json_t *members) {
+static json_t *membership_of(const Job *j, const json_t *host, const json_t *members) {
         if (j->state == JOB_SUCCEEDED && members)
                 return json_boolean(json_has_string(members, json_get_string(host, "address")));
         return j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK
@@ -42,7 +42,7 @@ static json_t *hosts_to_json(const Job *j, const json_t *plan, const json_t *mem
                 (void) json_array_append_new(
                         list, json_pack("{ss? ss? ss? sb so}", "address", json_get_string(host, "address"), "hostname",
                                         json_get_string(host, "hostname"), "name", json_get_string(host, "name"),
-                                        "before", (int) was_member(j, host), "after", is_member(j, host, members)));
+                                        "before", (int) was_member(j, host), "after", membership_of(j, host, members)));
         return list;
 }
 
@@ -58,7 +58,7 @@ json_t *job_view(const Job *j, const char *jobs_dir) {
                 return NULL;
         (void) (txn_log_read(dir, &records, NULL, NULL) < 0); /* then there are no steps */
         r = job_log_state(j, jobs_dir, &state, &reason, &error);
-        plan = read_plan(dir);
+        plan = read_job_plan(dir);
         more = json_pack("{s:s, s:s?, s:o, s:O?, s:s?, s:o}", "unit", unit, "reason",
                          r < 0 ? error_text(error, r) : reason, "steps", job_steps(records), "backup",
                          txn_noted(records, "backup"), "cluster_id", json_get_string(plan, "cluster_id"), "hosts",

@@ -13,12 +13,12 @@ typedef struct Steps {
         size_t begun, done, undo_failed;
 } Steps;
 
-static void describe(FILE *f, const char *name, const char *help) {
+static void write_metric_header(FILE *f, const char *name, const char *help) {
         fprintf(f, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
 }
 
 static void put_states(FILE *f, const JobQueue *q) {
-        describe(f, "dhetcd_jobs", "Jobs that this host has records of.");
+        write_metric_header(f, "dhetcd_jobs", "Jobs that this host has records of.");
         for (JobState s = 0; s < _JOB_STATE_MAX; s++) {
                 size_t n = 0;
 
@@ -38,14 +38,14 @@ static const Job *last_ended(const JobQueue *q) {
 }
 
 static void put_result(FILE *f, const Job *j) {
-        describe(f, "dhetcd_last_job_info", "The job that ended last.");
+        write_metric_header(f, "dhetcd_last_job_info", "The job that ended last.");
         fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, job_traits(j->kind)->name,
                 job_state_to_string(j->state));
-        describe(f, "dhetcd_last_job_success", "Whether it succeeded.");
+        write_metric_header(f, "dhetcd_last_job_success", "Whether it succeeded.");
         fprintf(f, "dhetcd_last_job_success %d\n", j->state == JOB_SUCCEEDED);
-        describe(f, "dhetcd_last_job_end_timestamp_seconds", "When it ended.");
+        write_metric_header(f, "dhetcd_last_job_end_timestamp_seconds", "When it ended.");
         fprintf(f, "dhetcd_last_job_end_timestamp_seconds %.3f\n", (double) j->ended_usec / USEC_PER_SEC);
-        describe(f, "dhetcd_last_job_duration_seconds", "From its request to its end.");
+        write_metric_header(f, "dhetcd_last_job_duration_seconds", "From its request to its end.");
         fprintf(f, "dhetcd_last_job_duration_seconds %.3f\n",
                 j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
 }
@@ -73,7 +73,7 @@ static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
         if (!dir)
                 return -ENOMEM;
         count_steps(dir, &s);
-        describe(f, "dhetcd_last_job_steps", "Its steps, by what became of them.");
+        write_metric_header(f, "dhetcd_last_job_steps", "Its steps, by what became of them.");
         fprintf(f,
                 "dhetcd_last_job_steps{result=\"done\"} %zu\n"
                 "dhetcd_last_job_steps{result=\"undone\"} %zu\n"

@@ -6,7 +6,7 @@
 #include "disk/lock-file.h"
 
 /* "dh1 (10.0.0.1)"; the address alone where the job's plan has no name for it. Caller frees. */
-static char *name_of(const char *address, const json_t *plan) {
+static char *name_of_host(const char *address, const json_t *plan) {
         const char *name = json_get_string(json_find(json_object_get(plan, "hosts"), "address", address), "hostname");
 
         return name ? format("%s (%s)", name, address) : strdup(address);
@@ -28,7 +28,7 @@ json_t *other_job(const char *id) {
         if (!host || address_is_local(host) > 0)
                 return NULL;
 
-        name = name_of(host, json_object_get(plan, "plan"));
+        name = name_of_host(host, json_object_get(plan, "plan"));
         job = json_pack("{ss s[] s{} sI sI ss so ss}", "job", id, "nodes", "options", "queued_usec",
                         (json_int_t) lock.since_usec, "ended_usec", json_get_integer(outcome, "time_usec", 0), "state",
                         locked ? "locked" : json_get_string(outcome, "outcome") ?: "unknown", "text",

@@ -53,7 +53,7 @@ int add_timer_remove(const char *dir, const char *node, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;
 }
 
-static json_t *read_schedule(const char *dir, const char *node) {
+static json_t *read_schedule_file(const char *dir, const char *node) {
         _cleanup_free_ char *path = format("%s/" PREFIX "%s" SUFFIX "/50-schedule.conf", dir, node), *text = NULL;
         _cleanup_json_ json_t *v = NULL;
         const char *record;
@@ -84,7 +84,7 @@ json_t *add_timers_read(const char *dir) {
                     !streq(e->d_name + n - suffix, SUFFIX))
                         continue;
                 node = strndup(e->d_name + prefix, n - prefix - suffix);
-                v = node && address_check(node) >= 0 ? read_schedule(dir, node) : NULL;
+                v = node && address_check(node) >= 0 ? read_schedule_file(dir, node) : NULL;
                 if (v && json_array_append_new(all, v) < 0)
                         return NULL;
         }

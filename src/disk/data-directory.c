@@ -30,7 +30,7 @@ char *data_directory_aside(const char *path, const char *tag) {
         return format("%s.dhetcd-%s", path, tag);
 }
 
-static int resolve(const char *path, const char *tag, Paths *ret, char **reterr) {
+static int resolve_data_paths(const char *path, const char *tag, Paths *ret, char **reterr) {
         static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
         struct stat st;
         int r;
@@ -76,7 +76,7 @@ int data_directory_state(const char *path, DataDirectoryState *ret, char **reter
         _cleanup_(paths_done) Paths paths = { .data = NULL };
         int r;
 
-        r = resolve(path, NULL, &paths, reterr);
+        r = resolve_data_paths(path, NULL, &paths, reterr);
         return r < 0 ? r : state_of(paths.data, ret, reterr);
 }
 
@@ -141,7 +141,7 @@ int data_directory_move_aside(const char *path, const char *tag, char **reterr) 
         DataDirectoryState state;
         int moved, r;
 
-        r = resolve(path, tag, &paths, reterr);
+        r = resolve_data_paths(path, tag, &paths, reterr);
         if (r >= 0)
                 r = state_of(paths.data, &state, reterr);
         if (r < 0)
@@ -248,7 +248,7 @@ int data_directory_move_back(const char *path, const char *tag, DataDirectorySta
         DataDirectoryState now;
         int moved, r;
 
-        r = resolve(path, tag, &paths, reterr);
+        r = resolve_data_paths(path, tag, &paths, reterr);
         if (r >= 0)
                 r = state_of(paths.data, &now, reterr);
         if (r < 0)
@@ -275,7 +275,7 @@ int data_directory_make_empty(const char *path, const char *tag, char **reterr) 
         DataDirectoryState now;
         int r;
 
-        r = resolve(path, tag, &paths, reterr);
+        r = resolve_data_paths(path, tag, &paths, reterr);
         if (r >= 0)
                 r = state_of(paths.data, &now, reterr);
         if (r < 0)

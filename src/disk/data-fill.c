@@ -153,7 +153,7 @@ int data_fill_copy(const char *path, const char *from, char **reterr) {
 
 /* ---- what a program makes ---- */
 
-static int run(char *const *argv, char **reterr) {
+static int run_fill_program(char *const *argv, char **reterr) {
         _cleanup_strv_ char **all = strv_copy(argv);
         int status;
         pid_t pid;
@@ -203,7 +203,7 @@ int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, cha
                 return r;
         if (fchdir(s.fd) < 0)
                 return -errno;
-        r = run(argv, reterr);
+        r = run_fill_program(argv, reterr);
         if (r < 0)
                 return r;
         r = give_all(uid, gid);

@@ -16,7 +16,7 @@
 /* ---- where it is ---- */
 
 /* /A/B or deeper, without "." and "..": moving something higher up would be moving the system. */
-static bool is_plain(const char *path) {
+static bool is_plain_path(const char *path) {
         size_t n = strlen(path);
 
         return path[0] == '/' && n <= DATA_PATH_LENGTH_MAX && strrchr(path, '/') > path && path[n - 1] != '/' &&
@@ -29,12 +29,12 @@ int data_place_find(const char *path, DataPlace *ret, char **reterr) {
         const char *slash;
         int r;
 
-        if (!is_plain(path))
+        if (!is_plain_path(path))
                 return fail(reterr, -EINVAL, "the data directory '%s' is no plain absolute path", SHORT(path));
         r = untrusted_path_resolve(path, &real, reterr);
         if (r < 0)
                 return r;
-        if (!is_plain(real))
+        if (!is_plain_path(real))
                 return fail(reterr, -EINVAL, "the data directory '%s' leads to '%s'", SHORT(path), SHORT(real));
 
         slash = strrchr(real, '/');
@@ -77,7 +77,7 @@ int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, ch
         return fsync(fd) < 0 ? fail(reterr, -errno, "%s cannot be synced: %s", path, strerror(errno)) : 0;
 }
 
-static int give_back(const char *path, const json_t *owner, char **reterr) {
+static int restore_owner(const char *path, const json_t *owner, char **reterr) {
         return data_place_set_owner(path, (uid_t) json_get_integer(owner, "uid", 0),
                                     (gid_t) json_get_integer(owner, "gid", 0),
                                     (mode_t) json_get_integer(owner, "mode", 0700), reterr);
@@ -85,7 +85,7 @@ static int give_back(const char *path, const json_t *owner, char **reterr) {
 
 /* ---- as it was ---- */
 
-json_t *data_place_look(const char *path, bool parent) {
+json_t *data_place_inspect(const char *path, bool parent) {
         DataDirectoryState state;
         DataPlace p;
 
@@ -138,7 +138,7 @@ int data_place_restore(const json_t *was, char **reterr) {
         r = untrusted_path_make(p.path, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be made: %s", p.path, strerror(-r));
-        r = give_back(p.path, json_object_get(was, "owner"), reterr);
+        r = restore_owner(p.path, json_object_get(was, "owner"), reterr);
         return r < 0 ? r : 1;
 }
 
@@ -185,7 +185,7 @@ static char *owner_difference(const json_t *was, const json_t *is) {
 char *data_place_difference(const json_t *was) {
         bool parent = json_is_true(json_object_get(was, "parent"));
         const char *path = json_get_string(was, "path") ?: "";
-        _cleanup_json_ json_t *is = data_place_look(path, parent);
+        _cleanup_json_ json_t *is = data_place_inspect(path, parent);
 
         if (!is)
                 return format("%s cannot be examined any more", path);

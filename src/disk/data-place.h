@@ -27,7 +27,7 @@ int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, ch
 
 /* The place as it is: {"path", "state" (a DataDirectoryState), "owner", "parent"}; NULL where it is none. `parent`: it
  * holds data directories and is none itself. */
-json_t *data_place_look(const char *path, bool parent);
+json_t *data_place_inspect(const char *path, bool parent);
 
 /* Makes it what it was: one that was not there is removed while it is empty, an empty one is made again, owner and mode
  * are set. What is in it is never touched. 1 when anything was changed. */

@@ -101,7 +101,7 @@ static void add_obstacle(json_t *list, const char *path) {
 }
 
 /* A new CA is added to what config.yaml trusts, but not to a file that is root's own. */
-static void check_authorities(json_t *list, char *const *roots, const char *file) {
+static void check_ca_file(json_t *list, char *const *roots, const char *file) {
         static const char text[] = "%s, which %s trusts, is root's, and a new CA could not be added to it. Copy it to "
                                    "%s, and name the copy there";
         _cleanup_free_ char *real = file ? realpath(file, NULL) : NULL;
@@ -142,9 +142,9 @@ json_t *host_obstacles(void) {
         if (access(DH_ETCD_CONFIG, F_OK) < 0) /* a new node, which gets the unit, too */
                 add_obstacle(list, host_unit_files[0]);
         if (config_yaml_read(DH_ETCD_CONFIG, &c, NULL) >= 0) {
-                check_authorities(list, roots, c->peer.trusted_ca_file);
+                check_ca_file(list, roots, c->peer.trusted_ca_file);
                 if (!streq(c->peer.trusted_ca_file, c->client.trusted_ca_file))
-                        check_authorities(list, roots, c->client.trusted_ca_file);
+                        check_ca_file(list, roots, c->client.trusted_ca_file);
         }
         add_obstacle(list, DH_PACKAGE);
         check_clients(list);

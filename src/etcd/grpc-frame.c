@@ -69,7 +69,7 @@ static int end_message(GrpcFrames *f) {
         return f->on_message(f->data, f->size, f->userdata);
 }
 
-static size_t take(uint8_t *to, size_t *used, size_t want, const uint8_t *data, size_t size) {
+static size_t fill_buffer(uint8_t *to, size_t *used, size_t want, const uint8_t *data, size_t size) {
         size_t n = want - *used < size ? want - *used : size;
 
         if (n > 0)
@@ -84,7 +84,7 @@ int grpc_frames_feed(GrpcFrames *f, const void *data, size_t size) {
 
         while (p < end) {
                 if (f->prefix_used < GRPC_PREFIX_SIZE) {
-                        p += take(f->prefix, &f->prefix_used, GRPC_PREFIX_SIZE, p, (size_t) (end - p));
+                        p += fill_buffer(f->prefix, &f->prefix_used, GRPC_PREFIX_SIZE, p, (size_t) (end - p));
                         if (f->prefix_used < GRPC_PREFIX_SIZE)
                                 break;
                         r = begin_message(f);
@@ -95,7 +95,7 @@ int grpc_frames_feed(GrpcFrames *f, const void *data, size_t size) {
                 r = make_room(f, f->size - f->used < (size_t) (end - p) ? f->size - f->used : (size_t) (end - p));
                 if (r < 0)
                         return r;
-                p += take(f->data, &f->used, f->size, p, (size_t) (end - p));
+                p += fill_buffer(f->data, &f->used, f->size, p, (size_t) (end - p));
                 if (f->used < f->size)
                         break;
 

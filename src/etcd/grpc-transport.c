@@ -75,7 +75,7 @@ static size_t on_curl_data(char *data, size_t size, size_t n, void *userdata) {
         return t->handler_error < 0 ? 0 : size * n;
 }
 
-static bool is_blank(char c) {
+static bool is_header_blank(char c) {
         return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
@@ -89,9 +89,9 @@ static size_t on_curl_header(char *line, size_t size, size_t n, void *userdata) 
                 return all;
 
         value = colon + 1;
-        while (length > 0 && is_blank(line[length - 1]))
+        while (length > 0 && is_header_blank(line[length - 1]))
                 length--;
-        while (value < line + length && is_blank(*value))
+        while (value < line + length && is_header_blank(*value))
                 value++;
         if (value > line + length)
                 value = line + length;
@@ -318,7 +318,7 @@ static int explain_curl(GrpcChannel *ch, const Transfer *t, CURLcode code, char 
         return fail(reterr, r, "%s at %s: %s%s", t->what, ch->endpoint, r == -EKEYREJECTED ? "TLS: " : "", text);
 }
 
-static int explain(GrpcChannel *ch, const Transfer *t, int error, char **reterr) {
+static int explain_transfer_failure(GrpcChannel *ch, const Transfer *t, int error, char **reterr) {
         if (error == -ETIMEDOUT)
                 return fail(reterr, error, "%s at %s: no answer in time", t->what, ch->endpoint);
         if (error == -ECANCELED)
@@ -331,7 +331,7 @@ static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, char **reterr) 
         long version = 0;
 
         if (t->handler_error < 0)
-                return explain(ch, t, t->handler_error, reterr);
+                return explain_transfer_failure(ch, t, t->handler_error, reterr);
         if (code != CURLE_OK)
                 return explain_curl(ch, t, code, reterr);
 
@@ -355,7 +355,7 @@ int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) {
         }
 
         r = drive_without_sigpipe(ch, t, &code);
-        r = r < 0 ? explain(ch, t, r, reterr) : conclude(ch, t, code, reterr);
+        r = r < 0 ? explain_transfer_failure(ch, t, r, reterr) : conclude(ch, t, code, reterr);
         (void) curl_multi_remove_handle(ch->multi, ch->easy);
         if (r < 0)
                 grpc_channel_disconnect(ch);

@@ -24,7 +24,7 @@ typedef struct Method {
 static const Method methods[] = { HOST_PROCESS_METHODS(ENTRY) };
 #undef ENTRY
 
-static const Method *find_method(const char *name) {
+static const Method *find_process_method(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(methods); i++)
                 if (streq(methods[i].name, name))
                         return methods + i;
@@ -41,7 +41,7 @@ static void call_done(Call *c) {
         free(c->dir);
 }
 
-static int open_bus(Call *c, char **reterr) {
+static int open_call_bus(Call *c, char **reterr) {
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         int r = sd_event_new(&event);
 
@@ -55,8 +55,8 @@ static int open_bus(Call *c, char **reterr) {
         return 0;
 }
 
-static int run(Call *c, bool is_unit, json_t **ret, char **reterr) {
-        const Method *method = find_method(c->method);
+static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
+        const Method *method = find_process_method(c->method);
         int r;
 
         if (!method)
@@ -70,7 +70,7 @@ static int run(Call *c, bool is_unit, json_t **ret, char **reterr) {
         /* A unit cannot ask for addresses. */
         (void) snprintf(c->address, sizeof(c->address), "%s",
                         call_string(c, "host") ?: host_own_address((char[256]){ "" }));
-        r = open_bus(c, reterr);
+        r = open_call_bus(c, reterr);
         if (r < 0)
                 return r;
         if ((method->flags & METHOD_CHANGES) && !is_unit)
@@ -98,7 +98,7 @@ int main(int argc, char *argv[]) {
                 r = is_unit ? json_file_read(files.request, &c.request, &why)
                             : method_read_fd(STDIN_FILENO, &c.request, &why);
         if (r >= 0)
-                r = run(&c, is_unit, &answer, &why);
+                r = run_method(&c, is_unit, &answer, &why);
 
         result = r < 0 ? json_pack("{si ss}", "error", r, "why", error_text(why, r))
                        : json_pack("{so}", "answer", answer ? json_incref(answer) : json_object());

@@ -19,7 +19,7 @@ char *call_package_path(const Call *c) {
 }
 
 /* A number or a boolean for etcd; those of auto-compaction are strings. */
-static bool is_plain(const char *key, const char *value) {
+static bool is_plain_value(const char *key, const char *value) {
         return value && strncmp(key, "auto-compaction", 15) != 0 &&
                (streq(value, "true") || streq(value, "false") ||
                 (*value && value[strspn(value, "0123456789")] == '\0'));
@@ -41,12 +41,13 @@ int edit_config(const Stage *s, const json_t *values, char **reterr) {
         json_object_foreach ((json_t *) values, key, value) {
                 if (n >= EDITS_MAX)
                         return fail(reterr, -E2BIG, "more than %u values for %s", EDITS_MAX, DH_ETCD_CONFIG);
-                edits[n++] = (ConfigEdit){ key, json_string_value(value), is_plain(key, json_string_value(value)) };
+                edits[n++] =
+                        (ConfigEdit){ key, json_string_value(value), is_plain_value(key, json_string_value(value)) };
         }
         return config_yaml_edit_file(path, edits, n, reterr);
 }
 
-static int trust_in_file(const Stage *s, const char *path, const char *pem, char **reterr) {
+static int trust_in_staged_file(const Stage *s, const char *path, const char *pem, char **reterr) {
         _cleanup_free_ char *copy = NULL;
         int r = path ? stage_path(s, path, &copy, reterr) : 0;
 
@@ -64,6 +65,6 @@ int trust_authorities(const Stage *s, const char *pem, char **reterr) {
         if (r >= 0)
                 r = config_yaml_read(path, &c, reterr);
         if (r >= 0)
-                r = trust_in_file(s, c->peer.trusted_ca_file, pem, reterr);
-        return r < 0 ? r : trust_in_file(s, c->client.trusted_ca_file, pem, reterr);
+                r = trust_in_staged_file(s, c->peer.trusted_ca_file, pem, reterr);
+        return r < 0 ? r : trust_in_staged_file(s, c->client.trusted_ca_file, pem, reterr);
 }

@@ -22,7 +22,7 @@ static int add_place(json_t *places, const char *path, bool parent) {
         json_array_foreach (places, i, other)
                 if (streq(json_get_string(other, "path"), path))
                         return 0;
-        place = data_place_look(path, parent);
+        place = data_place_inspect(path, parent);
         return place && json_array_append_new(places, place) < 0 ? -ENOMEM : 0;
 }
 
@@ -35,7 +35,7 @@ static char *planned_data_directory(const char *job) {
 }
 
 /* What config.yaml names counts only where root has set a place aside: the file belongs to the user etcd. */
-json_t *places_look(const char *job, const char *data_dir) {
+json_t *places_inspect(const char *job, const char *data_dir) {
         _cleanup_free_ char *planned = planned_data_directory(job), *real = NULL;
         _cleanup_json_ json_t *places = json_array();
 

@@ -8,7 +8,7 @@
 #include "method.h"
 
 /* As they are now; `data_dir` is config.yaml's, or NULL. NULL on OOM. */
-json_t *places_look(const char *job, const char *data_dir);
+json_t *places_inspect(const char *job, const char *data_dir);
 
 /* To be called before the data directory at `path`, without links, is made empty in this step. */
 int places_keep_data(const Call *c, const char *path, DataDirectoryState was, char **reterr) _must_check_;

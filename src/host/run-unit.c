@@ -128,7 +128,7 @@ static int find_writable(const Call *c, char ***ret, char **reterr) {
         return r;
 }
 
-static int describe(const Call *c, const char *unit, sd_bus_message **ret, char **reterr) {
+static int method_unit_message(const Call *c, const char *unit, sd_bus_message **ret, char **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         const char *const argv[] = { program, c->method, c->job, c->step, NULL };
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
@@ -153,7 +153,7 @@ static int describe(const Call *c, const char *unit, sd_bus_message **ret, char 
 /* ---- the end ---- */
 
 /* It could not write its answer, or was killed. The journal may get its last line after systemd has seen the end. */
-static int tell_last_words(const char *unit, const char *how, char **reterr) {
+static int report_last_words(const char *unit, const char *how, char **reterr) {
         _cleanup_strv_ char **lines = NULL;
         size_t earlier;
 
@@ -171,7 +171,7 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
         int r = json_file_read(files->result, &result, reterr);
 
         if (r == -ENOENT)
-                return tell_last_words(unit, how, reterr);
+                return report_last_words(unit, how, reterr);
         if (r < 0)
                 return r;
         return method_answer(result, ret, reterr);
@@ -195,11 +195,11 @@ static bool is_same_request(const Call *c, const MethodFiles *files) {
 }
 
 /* PID 1 may not have let go yet of one of that name that has ended. */
-static int start(const Call *c, const char *unit, char **ret_how, char **reterr) {
+static int start_method_unit(const Call *c, const char *unit, char **ret_how, char **reterr) {
         for (unsigned i = 0;; i++) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
                 _cleanup_free_ char *result = NULL, *why = NULL;
-                int r = describe(c, unit, &m, reterr);
+                int r = method_unit_message(c, unit, &m, reterr);
 
                 if (r < 0)
                         return r;
@@ -265,6 +265,6 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
         if (r >= 0)
                 r = json_file_write(files.request, c->request, reterr);
         if (r >= 0)
-                r = start(c, unit, &how, reterr);
+                r = start_method_unit(c, unit, &how, reterr);
         return r < 0 ? r : read_result(&files, unit, how ?: "", ret, reterr);
 }

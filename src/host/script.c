@@ -38,8 +38,8 @@ static void add_copies(UnitProperties *p, const char *copies, char *const *roots
         }
 }
 
-static int describe(const Call *c, const Script *s, const char *unit, const char *copies, char *const *more,
-                    sd_bus_message **ret) {
+static int script_unit_message(const Call *c, const Script *s, const char *unit, const char *copies, char *const *more,
+                               sd_bus_message **ret) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
                             *user = format("DH_ADMIN_USER=%s", c->admin.name ?: "");
         const char *identifier = strrchr(s->argv[0], '/') + 1;
@@ -72,7 +72,7 @@ static int describe(const Call *c, const Script *s, const char *unit, const char
 
 /* ---- the end ---- */
 
-static void call_on_unit(const Call *c, const char *method, const char *unit) {
+static void call_on_script_unit(const Call *c, const char *method, const char *unit) {
         (void) sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method, NULL, NULL, "s",
                                   unit);
 }
@@ -90,8 +90,8 @@ static bool met_read_only(const char *unit) {
         return false;
 }
 
-static int explain(const Call *c, const Script *s, const char *unit, const UnitState *state, const char *job_result,
-                   char **reterr) {
+static int explain_script_failure(const Call *c, const Script *s, const char *unit, const UnitState *state,
+                                  const char *job_result, char **reterr) {
         const char *result = streq(state->result, "success") ? job_result ?: "failed" : state->result;
 
         return fail(reterr, -EREMOTEIO,
@@ -173,10 +173,10 @@ int script_run(const Call *c, const Script *script, char **reterr) {
 
         /* What an earlier call has left of it would keep it from starting. */
         if (r >= 0 && unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT, NULL) >= 0)
-                call_on_unit(c, "ResetFailedUnit", unit);
+                call_on_script_unit(c, "ResetFailedUnit", unit);
         if (r < 0)
                 return r;
-        r = describe(c, s, unit, copies, more, &m);
+        r = script_unit_message(c, s, unit, copies, more, &m);
         if (r >= 0)
                 r = unit_run(c->bus, m, unit, call_timeout(c) + JOB_GRACE, &result, &why);
         if (!result)
@@ -184,7 +184,7 @@ int script_run(const Call *c, const Script *script, char **reterr) {
 
         k = unit_read_state(c->bus, unit, &state, reterr);
         if (k >= 0 && (r < 0 || !streq(state.result, "success")))
-                k = explain(c, s, unit, &state, result, reterr);
-        call_on_unit(c, "UnrefUnit", unit);
+                k = explain_script_failure(c, s, unit, &state, result, reterr);
+        call_on_script_unit(c, "UnrefUnit", unit);
         return k;
 }

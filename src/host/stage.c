@@ -41,7 +41,7 @@ static void read_link(const Stage *s, const char *path, char ret[static PATH_MAX
 }
 
 /* Component by component: `real` has no link any more, `left` is still to be followed. */
-static int resolve(const Stage *s, const char *path, char **ret) {
+static int resolve_staged_path(const Stage *s, const char *path, char **ret) {
         _cleanup_free_ char *real = strdup(""), *left = strdup(path);
         unsigned links = 0;
 
@@ -83,7 +83,7 @@ static int resolve(const Stage *s, const char *path, char **ret) {
 
 int stage_path(const Stage *s, const char *path, char **ret, char **reterr) {
         _cleanup_free_ char *real = NULL, *copy = NULL;
-        int r = path[0] == '/' ? resolve(s, path, &real) : -EINVAL;
+        int r = path[0] == '/' ? resolve_staged_path(s, path, &real) : -EINVAL;
 
         if (r < 0)
                 return fail(reterr, r, "'%s' cannot be followed: %s", SHORT(path), strerror(-r));
@@ -168,7 +168,7 @@ static bool is_made(const Stage *s) {
         return made && snapshot_describe(made, digest, NULL, NULL) >= 0;
 }
 
-void stage_tell_kept(const Call *c, char *const *kept) {
+void stage_log_kept(const Call *c, char *const *kept) {
         STRV_FOREACH (path, kept)
                 call_event(c, EVENT_WARNING, LOG_WARNING,
                            "%s was changed by somebody else meanwhile, and stays as it is", *path);
@@ -176,11 +176,11 @@ void stage_tell_kept(const Call *c, char *const *kept) {
 
 /* An account that writes to its own files all the time cannot keep a job from its end: what the cluster needs of them
  * is looked at afterwards. */
-static int replace(const Call *c, const char *snapshot, bool keep_others, char **reterr) {
+static int replace_host_files(const Call *c, const char *snapshot, bool keep_others, char **reterr) {
         _cleanup_strv_ char **kept = NULL;
         int r = snapshot_change(snapshot, keep_others ? &kept : NULL, reterr);
 
-        stage_tell_kept(c, kept);
+        stage_log_kept(c, kept);
         return r;
 }
 
@@ -201,7 +201,7 @@ int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
                 if (end == STAGE_KEEP)
                         break;
                 r = end == STAGE_CHECK ? snapshot_check(s.snapshot, &why)
-                                       : replace(c, s.snapshot, /* keep_others= */ tries >= TRIES_MAX, &why);
+                                       : replace_host_files(c, s.snapshot, /* keep_others= */ tries >= TRIES_MAX, &why);
                 if (r != -EAGAIN || tries >= TRIES_MAX) {
                         if (r < 0)
                                 (void) fail(reterr, r, "%s", error_text(why, r));
@@ -223,5 +223,5 @@ int stage_replace(const Call *c, const char *step, char **reterr) {
 
         if (!s.snapshot)
                 return -ENOMEM;
-        return is_made(&s) ? replace(c, s.snapshot, /* keep_others= */ true, reterr) : 0;
+        return is_made(&s) ? replace_host_files(c, s.snapshot, /* keep_others= */ true, reterr) : 0;
 }

@@ -28,7 +28,7 @@ int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) _must_
 int stage_replace(const Call *c, const char *step, char **reterr) _must_check_;
 
 /* Tells of files that somebody else has changed, and that were left alone. */
-void stage_tell_kept(const Call *c, char *const *kept);
+void stage_log_kept(const Call *c, char *const *kept);
 
 /* Where the copy of a path of the host is, its links followed as the host would follow them. -ENOENT where it has none,
  * -EXDEV where it lies outside of what is copied. Caller frees. */

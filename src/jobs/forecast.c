@@ -5,7 +5,7 @@
 #define RESTART_SECONDS 4U /* stopped, started, rejoined: measured 2 to 4 */
 #define OUTAGE_SECONDS 2U  /* … of which it answers nobody */
 
-static json_t *hosts_of(Work *w, const Step *s, unsigned bits) {
+static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
         json_t *list = json_array();
 
         FOREACH_PLANNED (h, w)
@@ -51,9 +51,9 @@ static json_t *forecast_step(Work *w, size_t i) {
                 s->foresee(w, &f);
         return json_pack("{si ss ss ss? so sb sb so sb ss? si si ss? sb}", "index", (int) i + 1, "step", s->name,
                          "title", s->title, "node", s->node > 0 ? w->nodes[s->node - 1] : NULL, "hosts",
-                         hosts_of(w, s, s->changes | s->asks), "changes", (int) (s->changes != 0 || s->undoes),
-                         "skipped", (int) f.skipped, "restarts", hosts_of(w, s, f.restarts), "perhaps", (int) f.perhaps,
-                         "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
+                         hosts_of_step(w, s, s->changes | s->asks), "changes", (int) (s->changes != 0 || s->undoes),
+                         "skipped", (int) f.skipped, "restarts", hosts_of_step(w, s, f.restarts), "perhaps",
+                         (int) f.perhaps, "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
                          (int) outage_of(w, s, &f), "rollback", s->undoes, "point_of_no_return",
                          (int) s->point_of_no_return);
 }

@@ -82,7 +82,7 @@ static int relay_host(Work *w, Host *h, char **reterr) {
 }
 
 /* This host's journal has its own; one that is away while all is undone is asked once it is back. */
-static bool may_tell(const Work *w, const Host *h) {
+static bool should_relay(const Work *w, const Host *h) {
         return !h->this_host && (!w->undoing || h->undone);
 }
 
@@ -91,7 +91,7 @@ void relay_scripts(Work *w) {
         const json_t *before = txn_recall(w->transaction, "relayed");
         json_t *relayed = before ? json_deep_copy(before) : json_object();
 
-        (void) (on_hosts(w, may_tell, relay_host, NULL) < 0);
+        (void) (on_hosts(w, should_relay, relay_host, NULL) < 0);
         FOREACH_PLANNED (h, w)
                 if (json_array_size(h->relayed) > 0)
                         (void) json_object_set(relayed, h->address, h->relayed);
@@ -113,7 +113,7 @@ typedef struct Thread {
         char *why;
 } Thread;
 
-static void *run(void *userdata) {
+static void *run_host_thread(void *userdata) {
         Thread *t = userdata;
 
         t->r = t->work(t->w, t->host, &t->why);
@@ -131,19 +131,19 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
                 if (!wanted || wanted(w, h))
                         threads[n++] = (Thread){ .w = w, .host = h, .work = work };
         for (size_t i = 1; i < n; i++)
-                threads[i].runs = pthread_create(&threads[i].id, NULL, run, threads + i) == 0;
+                threads[i].runs = pthread_create(&threads[i].id, NULL, run_host_thread, threads + i) == 0;
         for (size_t i = 0; i < n; i++)
                 if (threads[i].runs)
                         (void) pthread_join(threads[i].id, NULL);
                 else
-                        (void) run(threads + i); /* the first, and what there was no thread for */
+                        (void) run_host_thread(threads + i); /* the first, and what there was no thread for */
         for (size_t i = 0; i < n; i++) {
                 Host *h = threads[i].host;
                 const char *why = error_text(threads[i].why, threads[i].r);
 
-                h->away = !h->this_host && host_is_away(threads[i].r);
-                if (h->away && h->leaves && !h->member) /* what has left the cluster holds up no job */
-                        threads[i].r = away_leave_out(w, h, why, NULL);
+                h->unreachable = !h->this_host && host_is_unreachable(threads[i].r);
+                if (h->unreachable && h->leaves && !h->member) /* what has left the cluster holds up no job */
+                        threads[i].r = lost_host_leave_out(w, h, why, NULL);
                 result = fail_also(reterr, result, threads[i].r, why);
                 free(threads[i].why);
         }

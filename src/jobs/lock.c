@@ -9,8 +9,8 @@
 #include "jobs/preflight/preflight.h"
 #include "steps.h"
 
-#define LOOKS_MAX 3U                  /* dhetcd's other jobs wait for us by then */
-#define HELD_WAIT (60 * USEC_PER_SEC) /* for one that is being released; who waits longer for us may be waited for */
+#define PLANS_MAX 3U                    /* dhetcd's other jobs wait for us by then */
+#define RELOCK_WAIT (60 * USEC_PER_SEC) /* for one that is being released; who waits longer for us may be waited for */
 
 static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **reterr) {
         for (;;) {
@@ -89,7 +89,7 @@ static Host *find_planned(Work *w, const char *address) {
 }
 
 static int plan_again_beside(Work *w, const Work *old, char **reterr) {
-        int r = preflight_look(w, reterr);
+        int r = preflight_probe(w, reterr);
 
         if (r >= 0 && w->present) {
                 w->present = 0;
@@ -127,15 +127,15 @@ static int plan_again(Work *w, char **reterr) {
 }
 
 static int lock_what_is(Work *w, char **reterr) {
-        for (unsigned looks = 1;; looks++) {
+        for (unsigned plans = 1;; plans++) {
                 _cleanup_free_ char *why = NULL;
-                int r = lock_hosts(w, looks == 1 ? w->wait_timeout : HELD_WAIT, reterr);
+                int r = lock_hosts(w, plans == 1 ? w->wait_timeout : RELOCK_WAIT, reterr);
 
                 if (r >= 0)
                         r = is_as_planned(w, &why, reterr);
                 if (r != 0)
                         return r;
-                if (looks == LOOKS_MAX)
+                if (plans == PLANS_MAX)
                         return fail(reterr, -EAGAIN, "the cluster changes while it is examined: %s", why);
                 work_progress(w, "%s. The cluster is examined again", why);
                 r = plan_again(w, reterr);

@@ -25,7 +25,7 @@ void step_list_done(StepList *l) {
         *l = (StepList){};
 }
 
-static int append(StepList *l, const Step *s) {
+static int append_step(StepList *l, const Step *s) {
         const Step **grown = reallocarray(l->steps, l->n + 1, sizeof(*grown));
 
         if (!grown)
@@ -45,7 +45,7 @@ static int append_for_node(StepList *l, const Step *s, unsigned node, bool last)
         copy->node = node;
         copy->point_of_no_return = s->point_of_no_return && last;
         copy->name = node > 1 ? format("%s-%u", s->name, node) : strdup(s->name);
-        if (copy->name && append(l, copy) >= 0)
+        if (copy->name && append_step(l, copy) >= 0)
                 return 0;
         free((char *) copy->name);
         free(copy);
@@ -61,7 +61,7 @@ int plan_expand(const Plan *plan, size_t nodes, StepList *ret) {
                 for (end = i; end < plan->n && plan->steps[end]->each_node;)
                         end++;
                 if (end == i) {
-                        r = append(&l, plan->steps[i++]);
+                        r = append_step(&l, plan->steps[i++]);
                         continue;
                 }
                 for (unsigned node = 1; node <= nodes; node++)

@@ -37,7 +37,7 @@ static void warn_of_version(Work *w, const json_t *cluster) {
                         return forecast_hazards(json_get_string(row, "version"), w->warnings);
 }
 
-static int look_at_job(Work *w, const json_t *cluster, json_t *answer, char **reterr) {
+static int probe_job(Work *w, const json_t *cluster, json_t *answer, char **reterr) {
         _cleanup_free_ char *trust = work_trust_path(w);
         _cleanup_json_ json_t *forecast = NULL;
         int r;
@@ -84,7 +84,7 @@ static int answer_to(Work *w, const json_t *request, json_t *answer, char **rete
         if (!job)
                 return 0;
         if (r >= 0)
-                r = look_at_job(w, cluster, answer, &why);
+                r = probe_job(w, cluster, answer, &why);
         if (json_object_set_new(answer, "refused", json_boolean(r < 0)) < 0 ||
             json_object_set_new(answer, "cause", r < 0 ? json_string(error_text(why, r)) : json_null()) < 0 ||
             json_object_set(answer, "nodes", json_object_get(request, "nodes")) < 0 ||
@@ -93,13 +93,13 @@ static int answer_to(Work *w, const json_t *request, json_t *answer, char **rete
         return 0;
 }
 
-json_t *look(const char *request, const char *dir, int cancel_fd) {
+json_t *probe_run(const char *request, const char *dir, int cancel_fd) {
         _cleanup_json_ json_t *asked = json_loads(request, JSON_REJECT_DUPLICATES, NULL), *answer = json_object();
         _cleanup_(work_freep) Work *w = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = json_is_object(asked) && answer ? work_new_look(asked, dir, cancel_fd, &w, &why) : -EINVAL;
+        r = json_is_object(asked) && answer ? work_new_probe(asked, dir, cancel_fd, &w, &why) : -EINVAL;
         if (r >= 0)
                 r = answer_to(w, asked, answer, &why);
         return r < 0 ? json_pack("{ss}", "error", error_text(why, r)) : TAKE_PTR(answer);

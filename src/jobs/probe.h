@@ -13,4 +13,4 @@
  *   {"findings": […], "cluster": …}                              for {"doctor": true}, see doctor.h, or
  *   {"error": "…"}                                               where not even the member list could be had
  *   {"cluster": …, "refused": bool, "cause": "…", "nodes": […], "hazards": […], "steps": […], …} */
-json_t *look(const char *request, const char *dir, int cancel_fd);
+json_t *probe_run(const char *request, const char *dir, int cancel_fd);

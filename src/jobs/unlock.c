@@ -33,7 +33,7 @@ static int ask_changes(Work *w, Host *h, char **reterr) {
 }
 
 /* { ADDRESS: as host_changes() has it } */
-static int write_changes(Work *w, const char *path, char **reterr) {
+static int write_changes_file(Work *w, const char *path, char **reterr) {
         _cleanup_json_ json_t *changes = json_object();
 
         FOREACH_HOST (h, w)
@@ -52,7 +52,7 @@ static int note_result(Work *w, char **reterr) {
         k = on_hosts(w, NULL, ask_changes, r < 0 ? NULL : reterr);
         if (r >= 0)
                 r = k;
-        k = write_changes(w, path, r < 0 ? NULL : reterr);
+        k = write_changes_file(w, path, r < 0 ? NULL : reterr);
         return r < 0 ? r : k;
 }
 

@@ -9,13 +9,13 @@
 #include "basic/time-of-day.h"
 #include "work.h"
 
-#define TELL_AGAIN_USEC (60 * USEC_PER_SEC)
+#define LOG_AGAIN_USEC (60 * USEC_PER_SEC)
 
 /* Of what a Work notes here: a thread for each host tells, too, see on_hosts(). */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* What the present step, or the whole job, adds; NULL where these are several. */
-static const char *node_of(const Work *w) {
+static const char *node_of_work(const Work *w) {
         if (w->step && w->step->node > 0)
                 return w->nodes[w->step->node - 1];
         return w->nodes && !w->nodes[1] ? w->nodes[0] : NULL;
@@ -27,7 +27,7 @@ EventContext work_context(const Work *w, const Host *h) {
                 .step = w->step ? w->step->name : NULL,
                 .step_index = w->step_index,
                 .step_count = w->step_count,
-                .node = node_of(w),
+                .node = node_of_work(w),
                 .host = h ? h->address : NULL,
                 .phase = w->phase,
                 .member_id = h ? h->member_id : 0,
@@ -65,27 +65,26 @@ static bool is_due(Work *w, const char *text) {
         bool due;
 
         pthread_mutex_lock(&lock);
-        last = json_get_integer(w->told, text, 0);
-        due = last == 0 || now - last >= (json_int_t) TELL_AGAIN_USEC;
-        if (!w->told)
-                w->told = json_object();
+        last = json_get_integer(w->logged, text, 0);
+        due = last == 0 || now - last >= (json_int_t) LOG_AGAIN_USEC;
+        if (!w->logged)
+                w->logged = json_object();
         if (due)
-                (void) json_object_set_new(w->told, text, json_integer(now));
+                (void) json_object_set_new(w->logged, text, json_integer(now));
         pthread_mutex_unlock(&lock);
         return due;
 }
 
-void work_tell_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats,
-                    const char *text) {
+void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text) {
         const char *step = w->step ? w->step->name : "start";
 
         if (is_due(w, text) || !repeats)
                 log_event(kind, priority, context, "[%u/%u] %s: %s", w->step_index, w->step_count, step, text);
 }
 
-static void tell_progress(Work *w, const Host *h, const Progress *progress, const char *fmt, va_list ap) _printf_(4, 0);
+static void log_progress(Work *w, const Host *h, const Progress *progress, const char *fmt, va_list ap) _printf_(4, 0);
 
-static void tell_progress(Work *w, const Host *h, const Progress *progress, const char *fmt, va_list ap) {
+static void log_progress(Work *w, const Host *h, const Progress *progress, const char *fmt, va_list ap) {
         _cleanup_free_ char *text = format_args(fmt, ap);
         EventContext context = work_context(w, h);
 
@@ -97,7 +96,7 @@ static void tell_progress(Work *w, const Host *h, const Progress *progress, cons
         context.total = progress->total;
         context.rate = progress->rate;
         context.what = progress->what;
-        work_tell_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ !progress->phase, text ?: fmt);
+        work_log_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ !progress->phase, text ?: fmt);
         work_status(w, text ?: fmt);
 }
 
@@ -105,7 +104,7 @@ void work_progress(Work *w, const char *fmt, ...) {
         va_list ap;
 
         va_start(ap, fmt);
-        tell_progress(w, NULL, &(Progress){}, fmt, ap);
+        log_progress(w, NULL, &(Progress){}, fmt, ap);
         va_end(ap);
 }
 
@@ -113,7 +112,7 @@ void work_progress_of(Work *w, const Host *h, const Progress *progress, const ch
         va_list ap;
 
         va_start(ap, fmt);
-        tell_progress(w, h, progress, fmt, ap);
+        log_progress(w, h, progress, fmt, ap);
         va_end(ap);
 }
 
@@ -136,9 +135,9 @@ void work_waits(Work *w, uint64_t until, const char *why) {
         work_progress(w, "%s", text ?: why);
 }
 
-void work_host_away(void *world, const char *address, uint64_t until) {
-        _cleanup_free_ char *gone = format("%s does not answer", address),
-                            *text = until > 0 ? waiting_text(now_boot(), until, gone ?: address)
+void work_host_unreachable(void *world, const char *address, uint64_t until) {
+        _cleanup_free_ char *unreachable = format("%s does not answer", address),
+                            *text = until > 0 ? waiting_text(now_boot(), until, unreachable ?: address)
                                               : format("%s answers again", address);
 
         work_status(world, text ?: address);

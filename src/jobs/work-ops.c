@@ -12,7 +12,7 @@
 #include "window.h"
 #include "work.h"
 
-static void enter(void *world, const Step *step, unsigned index, unsigned count) {
+static void set_current_step(void *world, const Step *step, unsigned index, unsigned count) {
         Work *w = world;
 
         w->step = step;
@@ -124,7 +124,7 @@ static void report(void *world, const TxnReport *report) {
         priority = phases[report->phase].priority;
         if (report->again && priority < LOG_INFO)
                 priority = LOG_INFO;
-        work_tell_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->phase);
+        work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->phase);
         show_step(w, report, text ?: w->phase);
 }
 
@@ -137,7 +137,7 @@ static void pause_before_retry(void *world, uint64_t usec) {
 static char *missing(void *world) {
         Work *w = world;
 
-        return txn_is_back(w->transaction) ? replace_missing(w) : away_missing(w);
+        return txn_is_back(w->transaction) ? replace_missing(w) : lost_host_missing(w);
 }
 
 static bool going_down(void *world) {
@@ -164,7 +164,7 @@ static char *advice(void *world) {
 }
 
 const TxnOps work_ops = {
-        .enter = enter,
+        .enter = set_current_step,
         .snapshot = snapshot_hosts,
         .undo_commit = undo_commit,
         .undo = undo,
@@ -173,7 +173,7 @@ const TxnOps work_ops = {
         .pause = pause_before_retry,
         .going_down = going_down,
         .advice = advice,
-        .give_up = away_give_up,
+        .give_up = lost_host_give_up,
         .missing = missing,
         .may_begin = may_begin,
         .canceled = canceled,

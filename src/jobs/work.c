@@ -84,7 +84,7 @@ static int load_nodes(Work *w, const json_t *nodes, const char *from, char **ret
         return 0;
 }
 
-static int load_job(Work *w, char **reterr) {
+static int read_job_file(Work *w, char **reterr) {
         _cleanup_free_ char *path = format("%s/%s/job.json", DHETCD_JOBS_DIR, w->job);
         _cleanup_json_ json_t *job = NULL;
         int r = read_own(path, &job, reterr);
@@ -128,7 +128,7 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
         r = load_config(w, reterr);
         if (r < 0)
                 return r;
-        r = load_job(w, reterr);
+        r = read_job_file(w, reterr);
         if (r >= 0)
                 r = plan_expand(plan_of(w->kind), strv_length(w->nodes), &w->steps);
         if (r < 0)
@@ -138,7 +138,7 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
         return 0;
 }
 
-int work_new_look(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) {
+int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
         int r;
 
@@ -191,7 +191,7 @@ Work *work_free(Work *w) {
         strv_free(w->nodes);
         config_free(w->config);
         json_decref(w->warnings);
-        json_decref(w->told);
+        json_decref(w->logged);
         free(w->waits_for);
         json_decref(w->shared_settings);
         free(w->cluster_id);
@@ -248,7 +248,7 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
         r = host_client_new(address, h->this_host, &ssh, w->cancel_fd, &h->client);
         if (r < 0)
                 return r;
-        host_client_set_away(h->client, work_host_away, w);
+        host_client_on_unreachable(h->client, work_host_unreachable, w);
 
         *ret = h;
         return 0;

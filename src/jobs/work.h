@@ -42,7 +42,7 @@ typedef struct Host {
         bool promoted;                /* one of the job's nodes, with a vote by now, as the newest member list said */
         bool asked_lock;              /* it may be held by the job */
         bool undone;                  /* nothing of the job is left there */
-        bool away;                    /* it did not answer when it was last asked to do something */
+        bool unreachable;             /* it did not answer when it was last asked to do something */
         bool lost;                    /* left out: taken over from, knows nothing of the job, or away for too long */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the preflight found it */
@@ -67,7 +67,7 @@ typedef struct Install { /* the same, where the vendor's installer is run */
 
 typedef enum Revert {
         REVERT_NONE,
-        REVERT_LOOKS, /* whether the job, which has succeeded, can be rolled back */
+        REVERT_CHECKING, /* whether the job, which has succeeded, can be rolled back */
         REVERT_GOES,
 } Revert;
 
@@ -106,7 +106,7 @@ typedef struct Work {
         const char *phase;
         bool undoing;        /* the whole job */
         uint64_t step_begun; /* CLOCK_BOOTTIME */
-        json_t *told;        /* {TEXT: CLOCK_BOOTTIME} of what may be said again and again; owned */
+        json_t *logged;      /* {TEXT: CLOCK_BOOTTIME} of what may be said again and again; owned */
         char *waits_for;     /* the text of work_waits(), first told at waits_since; owned */
         uint64_t waits_since;
         int cancel_fd; /* readable: the operator wants it back; -1: too late */
@@ -118,7 +118,7 @@ Work *work_free(Work *w);
 DEFINE_CLEANUP(Work *, work_free)
 
 /* No job: only to look. `request` is {"nodes": […], "options": {…}}, `dir` is where it may keep files. */
-int work_new_look(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) _must_check_;
+int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) _must_check_;
 
 /* The plan on disk. -ENOENT where the job never came so far. */
 int work_save_plan(Work *w, char **reterr) _must_check_;
@@ -196,7 +196,7 @@ int work_open_etcd(Work *w, char **reterr) _must_check_;
 EventContext work_context(const Work *w, const Host *h); /* of the present step; borrowed */
 void work_event(Work *w, EventKind kind, int priority, const Host *h, const char *format, ...) _printf_(5, 6);
 /* A line of the present step in the journal. With `repeats`, the same text has a line a minute. */
-void work_tell_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text);
+void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text);
 /* Progress of the present step, once a minute where the text is the same. */
 void work_progress(Work *w, const char *format, ...) _printf_(2, 3);
 /* The same, about one host (may be NULL), and how far what takes long has come. */
@@ -211,7 +211,7 @@ void work_progress_of(Work *w, const Host *h, const Progress *progress, const ch
 void work_waits(Work *w, uint64_t until, const char *why);
 /* The status line alone. */
 void work_status(const Work *w, const char *text);
-void work_host_away(void *world, const char *address, uint64_t until); /* for host_client_set_away() */
+void work_host_unreachable(void *world, const char *address, uint64_t until); /* for host_client_on_unreachable() */
 /* "waiting since 02:05:10, until 02:10:10: …", both CLOCK_BOOTTIME. Caller frees; NULL on OOM. */
 char *waiting_text(uint64_t since, uint64_t until, const char *why);
 /* Relays what a script printed as a unit of another host into this host's journal. */

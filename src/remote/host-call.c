@@ -28,8 +28,8 @@ struct HostClient {
         char *coordinator; /* who works on the transactions of the calls; NULL: it is not said */
         char *unusable;    /* why there can be no ssh command; every call says so */
         int cancel_fd;
-        HostAway on_away; /* or NULL */
-        void *on_away_userdata;
+        HostUnreachableHandler on_unreachable; /* or NULL */
+        void *on_unreachable_userdata;
         HostConnection *connection;
 };
 
@@ -75,9 +75,9 @@ void host_client_set_cancel(HostClient *h, int cancel_fd) {
         h->cancel_fd = cancel_fd;
 }
 
-void host_client_set_away(HostClient *h, HostAway callback, void *userdata) {
-        h->on_away = callback;
-        h->on_away_userdata = userdata;
+void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata) {
+        h->on_unreachable = callback;
+        h->on_unreachable_userdata = userdata;
 }
 
 int host_client_set_coordinator(HostClient *h, const char *coordinator) {
@@ -279,14 +279,14 @@ static int send_call(HostClient *h, const Call *call, uint64_t deadline, sd_bus_
 }
 
 /* The daemon at the other end went away before it answered; the bus starts it again. */
-static bool daemon_is_gone(const sd_bus_message *answer) {
+static bool daemon_has_exited(const sd_bus_message *answer) {
         const sd_bus_error *e = sd_bus_message_get_error((sd_bus_message *) answer);
 
         return e && sd_bus_error_has_name(e, SD_BUS_ERROR_NO_REPLY);
 }
 
 typedef struct Tries {
-        unsigned daemon_gone;
+        unsigned daemon_exited;
         bool lost;
         uint64_t until; /* the host may be away: now_boot() */
 } Tries;
@@ -301,16 +301,16 @@ static bool may_return(HostClient *h) {
 
 static bool try_again(HostClient *h, int r, const sd_bus_message *answer, Tries *t) {
         if (r >= 0)
-                return daemon_is_gone(answer) && ++t->daemon_gone < DAEMON_TRIES;
+                return daemon_has_exited(answer) && ++t->daemon_exited < DAEMON_TRIES;
         if (r != -ECONNRESET || !h->connection)
                 return false;
         if (h->connection->was_ready) {
                 if (t->lost)
                         return false;
                 t->lost = true;
-                t->until = now_boot() + HOST_AWAY_USEC;
-                if (h->on_away)
-                        h->on_away(h->on_away_userdata, h->address, t->until);
+                t->until = now_boot() + HOST_UNREACHABLE_USEC;
+                if (h->on_unreachable)
+                        h->on_unreachable(h->on_unreachable_userdata, h->address, t->until);
         } else if (now_boot() >= t->until || !may_return(h))
                 return false;
         else
@@ -333,8 +333,8 @@ static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, char
                 answer = sd_bus_message_unref(answer);
                 r = send_call(h, call, deadline, &answer);
         } while (try_again(h, r, answer, &tries));
-        if (r >= 0 && tries.lost && h->on_away)
-                h->on_away(h->on_away_userdata, h->address, 0);
+        if (r >= 0 && tries.lost && h->on_unreachable)
+                h->on_unreachable(h->on_unreachable_userdata, h->address, 0);
 
         if (r < 0 && !h->connection)
                 return fail(reterr, -EHOSTUNREACH, "%s: %s: %s", h->address,
@@ -352,7 +352,7 @@ static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, char
         return 0;
 }
 
-static int read_answer(sd_bus_message *m, json_t **ret) {
+static int read_host_answer(sd_bus_message *m, json_t **ret) {
         const char *text;
 
         if (sd_bus_message_read(m, "s", &text) < 0 || strlen(text) > ANSWER_SIZE_MAX)
@@ -378,7 +378,7 @@ int host_client_call(HostClient *h, const char *method, json_t *request, uint64_
         explicit_bzero(text, strlen(text)); /* a package has keys in it */
         if (r < 0)
                 return r;
-        if (read_answer(message, &answer) < 0)
+        if (read_host_answer(message, &answer) < 0)
                 return host_client_bad_answer(h, method, reterr);
         if (ret)
                 *ret = TAKE_PTR(answer);

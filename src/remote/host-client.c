@@ -21,8 +21,8 @@ static json_t *request(const char *job, const char *step) {
 }
 
 /* A list of strings in an answer. *ret is NULL where it is empty. */
-static int read_strings(const HostClient *h, const char *method, const json_t *list, size_t max, char ***ret,
-                        char **reterr) {
+static int read_string_list(const HostClient *h, const char *method, const json_t *list, size_t max, char ***ret,
+                            char **reterr) {
         _cleanup_strv_ char **v = NULL;
         json_t *s;
         size_t i;
@@ -78,7 +78,8 @@ int host_try_connect(HostClient *h, char *const *urls, uint64_t timeout, char **
                                  &answer, reterr);
 
         if (r >= 0)
-                r = read_strings(h, "TryConnect", json_object_get(answer, "results"), strv_length(urls), ret, reterr);
+                r = read_string_list(h, "TryConnect", json_object_get(answer, "results"), strv_length(urls), ret,
+                                     reterr);
         return r < 0 ? r : 0;
 }
 
@@ -87,7 +88,8 @@ int host_compare(HostClient *h, const char *job, const char *step, uint64_t time
         int r = host_client_call(h, HOST_METHOD(Compare), request(job, step), timeout, &answer, reterr);
 
         return r < 0 ? r
-                     : read_strings(h, "Compare", json_object_get(answer, "differences"), DIFFERENCES_MAX, ret, reterr);
+                     : read_string_list(h, "Compare", json_object_get(answer, "differences"), DIFFERENCES_MAX, ret,
+                                        reterr);
 }
 
 int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret, char **reterr) {
@@ -108,7 +110,8 @@ int host_script_output(HostClient *h, const char *job, const char *step, const c
                                  reterr);
 
         return r < 0 ? r
-                     : read_strings(h, "ScriptOutput", json_object_get(answer, "lines"), OUTPUT_LINES_MAX, ret, reterr);
+                     : read_string_list(h, "ScriptOutput", json_object_get(answer, "lines"), OUTPUT_LINES_MAX, ret,
+                                        reterr);
 }
 
 /* ---- what a host keeps of a job ---- */

@@ -6,7 +6,7 @@
  *
  * Every mutating method takes (job, step) and is idempotent by them: the host remembers durably what it did and what
  * it answered, and a repeated call gives the same answer. So where the connection is lost, a call is repeated on a new
- * one; for HOST_AWAY_SECONDS it is tried to make that, the last try to its own end. A job's name has 8 hexadecimal
+ * one; for HOST_UNREACHABLE_SECONDS it is tried to make that, the last try to its own end. A job's name has 8 hexadecimal
  * digits.
  *
  * Every call has a deadline in microseconds and ends early with -ECANCELED when the cancel descriptor becomes readable.
@@ -23,8 +23,8 @@
 #include "host-methods.h"
 
 /* How long a host, or its etcd, that was there and does not answer is waited for. */
-#define HOST_AWAY_SECONDS 15U
-#define HOST_AWAY_USEC (HOST_AWAY_SECONDS * USEC_PER_SEC)
+#define HOST_UNREACHABLE_SECONDS 15U
+#define HOST_UNREACHABLE_USEC (HOST_UNREACHABLE_SECONDS * USEC_PER_SEC)
 
 typedef struct SshOptions {
         const char *user;
@@ -45,8 +45,8 @@ void host_client_disconnect(HostClient *h);
 void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on nothing cancels (undo) */
 /* Called when the connection to the host was lost and is tried again until then (CLOCK_BOOTTIME), and with 0 once it is
  * there again; in the thread of the call. */
-typedef void (*HostAway)(void *userdata, const char *address, uint64_t until);
-void host_client_set_away(HostClient *h, HostAway callback, void *userdata);
+typedef void (*HostUnreachableHandler)(void *userdata, const char *address, uint64_t until);
+void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata);
 /* Who works on the jobs of the calls: where another does, they fail with -ESTALE. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 

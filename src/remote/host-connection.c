@@ -242,7 +242,7 @@ static int skip_greeting(HostConnection *c) {
 
 /* ---- calls ---- */
 
-static int on_answer(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
+static int on_host_answer(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         sd_bus_message **answer = userdata;
 
         *answer = sd_bus_message_ref(m);
@@ -320,7 +320,7 @@ int host_connection_call(HostConnection *c, sd_bus_message *m, uint64_t deadline
         _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *slot = NULL;
         int r;
 
-        r = sd_bus_call_async(c->bus, &slot, m, on_answer, &answer, UINT64_MAX);
+        r = sd_bus_call_async(c->bus, &slot, m, on_host_answer, &answer, UINT64_MAX);
         if (r < 0)
                 return r == -ENOTCONN || r == -EPIPE ? -ECONNRESET : r;
         r = wait_for_answer(c, &answer, deadline, cancel_fd);

@@ -6,7 +6,7 @@
  * the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {
-        METHOD_LOOKS = 1 << 0,    /* for who may look (org.dhetcd1.inspect); all others need org.dhetcd1.host-manage */
+        METHOD_INSPECTS = 1 << 0, /* for who may look (org.dhetcd1.inspect); all others need org.dhetcd1.host-manage */
         METHOD_LOCKED = 1 << 1,   /* refused unless its job has locked this host */
         METHOD_CHANGES = 1 << 2,  /* changes the host, as a unit of its own; refused once the job is undone here */
         METHOD_REPLAYED = 1 << 3, /* what was done is not done again when the same is asked for */
@@ -18,17 +18,17 @@ typedef enum MethodFlags {
 #define HOST_RECORD_METHODS(X)                                                                                         \
         X(Lock, lock, 0)                                                                                               \
         X(Unlock, unlock, 0)                                                                                           \
-        X(Recall, recall, METHOD_LOOKS)                                                                                \
+        X(Recall, recall, METHOD_INSPECTS)                                                                             \
         X(TakeLock, take_lock, 0)                                                                                      \
         X(Deliver, deliver, METHOD_LOCKED)
 
 /* What is asked of the host, or done to it, by a process of its own: src/host. */
 #define METHOD_DOES (METHOD_LOCKED | METHOD_CHANGES)
 #define HOST_PROCESS_METHODS(X)                                                                                        \
-        X(Describe, describe, METHOD_LOOKS)                                                                            \
-        X(Examine, examine, METHOD_LOOKS)                                                                              \
-        X(Compare, compare, METHOD_LOOKS)                                                                              \
-        X(Changes, changes, METHOD_LOOKS)                                                                              \
+        X(Describe, describe, METHOD_INSPECTS)                                                                         \
+        X(Examine, examine, METHOD_INSPECTS)                                                                           \
+        X(Compare, compare, METHOD_INSPECTS)                                                                           \
+        X(Changes, changes, METHOD_INSPECTS)                                                                           \
         X(ScriptOutput, script_output, 0)                                                                              \
         X(AdminUser, admin_user, METHOD_ADMIN)                                                                         \
         X(TryConnect, try_connect, 0)                                                                                  \

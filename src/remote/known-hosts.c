@@ -54,7 +54,7 @@ static char *next_word(const char **p, const char *end) {
 }
 
 /* 1: a key; 0: none. */
-static int read_line(const char *p, const char *end, KnownKey *k) {
+static int parse_key_line(const char *p, const char *end, KnownKey *k) {
         char *word = next_word(&p, end);
 
         if (word && word[0] == '@') {
@@ -74,7 +74,7 @@ int known_keys_read(const char *text, KnownKeys *ret) {
                 KnownKey key = {}, *grown;
 
                 end = strchrnul(p, '\n');
-                if (read_line(p, end, &key) == 0) {
+                if (parse_key_line(p, end, &key) == 0) {
                         known_key_done(&key);
                         continue;
                 }
@@ -94,7 +94,7 @@ char *known_host_name(const char *address, unsigned port) {
 }
 
 /* The field of hosts of a line: behind the marker, if there is one. */
-static void find_hosts(const char *line, const char *end, const char **ret, const char **ret_end) {
+static void find_hosts_field(const char *line, const char *end, const char **ret, const char **ret_end) {
         for (int i = 0; i < 2; i++) {
                 while (line < end && strchr(BLANKS, *line))
                         line++;
@@ -113,7 +113,7 @@ static bool copy_without(const char *line, const char *end, const char *name, ch
         char *start = *out, *names;
         bool found = false, others = false;
 
-        find_hosts(line, end, &hosts, &hosts_end);
+        find_hosts_field(line, end, &hosts, &hosts_end);
         *out = names = mempcpy(*out, line, (size_t) (hosts - line));
         for (const char *p = hosts; p < hosts_end;) {
                 const char *comma = memchr(p, ',', (size_t) (hosts_end - p)) ?: hosts_end;

@@ -118,7 +118,7 @@ int ssh_command(const char *address, const SshOptions *options, char ***ret, cha
         if (r >= 0)
                 r = append_number(&argv, "ConnectTimeout", options->connect_timeout);
         if (r >= 0)
-                r = append_number(&argv, "ServerAliveInterval", HOST_AWAY_SECONDS / ALIVE_QUESTIONS);
+                r = append_number(&argv, "ServerAliveInterval", HOST_UNREACHABLE_SECONDS / ALIVE_QUESTIONS);
         if (r >= 0)
                 r = append_number(&argv, "ServerAliveCountMax", ALIVE_QUESTIONS);
         if (r >= 0)

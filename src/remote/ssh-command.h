@@ -2,7 +2,7 @@
 #pragma once
 
 /* The ssh command that carries D-Bus to another host: no prompt, no unknown host key, nothing forwarded, and a dead
- * connection noticed in HOST_AWAY_SECONDS. */
+ * connection noticed in HOST_UNREACHABLE_SECONDS. */
 
 #include "host-client.h"
 

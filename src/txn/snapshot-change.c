@@ -171,7 +171,7 @@ static int make_it(Change *c, const char *name, const TreeEntry *now, const Tree
 }
 
 /* Somebody else has changed it, or put something into it. */
-static int keep(Change *c, const char *path) {
+static int keep_path(Change *c, const char *path) {
         return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
 }
 
@@ -187,17 +187,17 @@ static int change_path(Change *c, const Difference *d, char **reterr) {
         if (r > 0)
                 r = remove_unfinished_leaves(c->dir_fd);
         if (r >= 0)
-                r = tree_look(c->dir_fd, name, path, &now, reterr);
+                r = tree_inspect(c->dir_fd, name, path, &now, reterr);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be changed: %s", path, strerror(-r));
         if (is_same(&now, d->to))
                 return 0;
         if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to))
-                return c->undo || c->kept ? keep(c, path) : fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
+                return c->undo || c->kept ? keep_path(c, path) : fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
 
         r = make_it(c, name, &now, d->to);
         if (r == -ENOTEMPTY)
-                return tree_is_there(d->to) ? 1 : keep(c, path);
+                return tree_is_there(d->to) ? 1 : keep_path(c, path);
         if (r == -EBADMSG)
                 return fail(reterr, r, "%s: its kept content is damaged; put it back from a backup of this host", path);
         if (r < 0)
@@ -270,7 +270,7 @@ static int change_all(Change *c, char **reterr) {
         for (size_t i = 0; i < c->n && waits; i++)
                 if (tree_is_there(c->items[i].to)) {
                         r = change_path(c, c->items + i, result < 0 ? NULL : reterr);
-                        RET_GATHER(result, r > 0 ? keep(c, c->items[i].to->path) : r);
+                        RET_GATHER(result, r > 0 ? keep_path(c, c->items[i].to->path) : r);
                 }
         r = leave_directory(c);
         if (r >= 0)
@@ -292,7 +292,7 @@ static int check_all(Change *c, char **reterr) {
                         continue; /* it is made with what is in it */
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be reached: %s", path, strerror(-r));
-                r = tree_look(c->dir_fd, name, path, &now, reterr);
+                r = tree_inspect(c->dir_fd, name, path, &now, reterr);
                 if (r < 0)
                         return r;
                 if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to)) {
@@ -307,7 +307,7 @@ static int check_all(Change *c, char **reterr) {
         return leave_directory(c); /* who enters it to change something looks for leftovers first */
 }
 
-static int load(Change *c, const char *path, char **reterr) {
+static int load_change(Change *c, const char *path, char **reterr) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         _cleanup_strv_ char **roots = NULL;
         uint64_t number;
@@ -325,10 +325,10 @@ static int load(Change *c, const char *path, char **reterr) {
         return r < 0 ? r : find_differences(c, roots);
 }
 
-static int change(const char *path, bool only_check, char ***kept, char **reterr) {
+static int apply_changes(const char *path, bool only_check, char ***kept, char **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
-        int r = made ? load(&c, path, reterr) : -ENOMEM;
+        int r = made ? load_change(&c, path, reterr) : -ENOMEM;
 
         if (r >= 0)
                 r = check_all(&c, reterr);
@@ -342,17 +342,17 @@ static int change(const char *path, bool only_check, char ***kept, char **reterr
 }
 
 int snapshot_change(const char *path, char ***kept, char **reterr) {
-        return change(path, /* only_check= */ false, kept, reterr);
+        return apply_changes(path, /* only_check= */ false, kept, reterr);
 }
 
 int snapshot_check(const char *path, char **reterr) {
-        return change(path, /* only_check= */ true, /* kept= */ NULL, reterr);
+        return apply_changes(path, /* only_check= */ true, /* kept= */ NULL, reterr);
 }
 
 int snapshot_undo(const char *path, char ***kept, char **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .undo = true, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
-        int r = made ? load(&c, path, reterr) : -ENOMEM, changed;
+        int r = made ? load_change(&c, path, reterr) : -ENOMEM, changed;
 
         if (r < 0)
                 return r == -ENOENT ? 0 : r;

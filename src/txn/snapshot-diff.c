@@ -77,7 +77,7 @@ static const char *what_differs(const TreeEntry *a, const TreeEntry *b) {
 }
 
 /* Paths that differ alike are one entry of the list. */
-static int add(Diff *d, const char *path, const char *what, const char *diff) {
+static int add_diff_entry(Diff *d, const char *path, const char *what, const char *diff) {
         json_t *name = json_string(path) ?: json_string("a file whose name is no UTF-8"), *entry;
         size_t i;
 
@@ -97,7 +97,7 @@ static int compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
         if (!what || ++d->paths > PATHS_MAX)
                 return 0;
         diff = diff_contents(d, a, b);
-        return add(d, (a ?: b)->path, what, diff);
+        return add_diff_entry(d, (a ?: b)->path, what, diff);
 }
 
 int snapshot_diff(const char *before, const char *after, const char *const *shown, json_t **ret, char **reterr) {

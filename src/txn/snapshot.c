@@ -78,7 +78,7 @@ static int read_roots(const json_t *info, char ***ret) {
 
 /* With `copy` also a copy, which has to be as good as new. Without it no content is read: one that cannot be is no
  * obstacle to the others. */
-static int load(const char *path, const TreeCopy *copy, Tree **ret, char ***ret_roots, char **reterr) {
+static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret, char ***ret_roots, char **reterr) {
         _cleanup_free_ char *files = format("%s/" SNAPSHOT_FILES, path);
         _cleanup_(tree_freep) Tree *t = NULL;
         _cleanup_json_ json_t *info = NULL;
@@ -112,7 +112,7 @@ static int load(const char *path, const TreeCopy *copy, Tree **ret, char ***ret_
 }
 
 int snapshot_load(const char *path, Tree **ret, char ***ret_roots, char **reterr) {
-        return load(path, NULL, ret, ret_roots, reterr);
+        return load_snapshot_tree(path, NULL, ret, ret_roots, reterr);
 }
 
 /* All of a directory, the newest first, and the number of that. */
@@ -170,8 +170,8 @@ int snapshot_list(const char *dir, bool made, char ***ret, char **reterr) {
         return r;
 }
 
-static int take(const char *path, const char *at, char *const *roots, const char *note,
-                char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
+static int store_snapshot(const char *path, const char *at, char *const *roots, const char *note,
+                          char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
         _cleanup_free_ char *files = format("%s/" SNAPSHOT_FILES, path), *like_at = NULL,
                             *dir = strndup(path, (size_t) (strrchr(path, '/') - path));
         _cleanup_(tree_freep) Tree *t = NULL, *like = NULL;
@@ -206,7 +206,7 @@ static int take(const char *path, const char *at, char *const *roots, const char
 
 int snapshot_take(const char *path, char *const *roots, const char *note, char ret_digest[static DIGEST_HEX_SIZE],
                   char **reterr) {
-        return take(path, "", roots, note, ret_digest, reterr);
+        return store_snapshot(path, "", roots, note, ret_digest, reterr);
 }
 
 int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) {
@@ -218,13 +218,13 @@ int snapshot_take_copy(const char *path, const char *at, char *const *roots, cha
 
         if (r >= 0)
                 r = read_roots(info, &all);
-        return r < 0 ? r : take(made, at, roots ?: all, NULL, digest, reterr);
+        return r < 0 ? r : store_snapshot(made, at, roots ?: all, NULL, digest, reterr);
 }
 
 int snapshot_copy(const char *path, const char *to, char **reterr) {
         _cleanup_(tree_freep) Tree *t = NULL;
 
-        return load(path, &(TreeCopy){ .to = to }, &t, NULL, reterr);
+        return load_snapshot_tree(path, &(TreeCopy){ .to = to }, &t, NULL, reterr);
 }
 
 int snapshot_copy_now(char *const *roots, const char *to, char **reterr) {

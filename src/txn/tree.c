@@ -36,7 +36,7 @@ Tree *tree_free(Tree *t) {
         return NULL;
 }
 
-static int append(Tree *t, const char *path) {
+static int append_tree_entry(Tree *t, const char *path) {
         if (t->n == t->room) {
                 size_t room = 2 * t->room + 64;
                 TreeEntry *grown = reallocarray(t->entries, room, sizeof(TreeEntry));
@@ -139,7 +139,7 @@ static int digest_content(int fd, mode_t mode, size_t size, char ret[static DIGE
 
 /* 1 with a descriptor, 0 where nothing is. -EAGAIN where it has changed meanwhile, -EBADFD where it is something else,
  * -EFBIG where it is a file of more than `max` bytes, or has too many extended attributes. */
-static int look(int dir_fd, const char *name, size_t max, bool contents, TreeEntry *e, int *ret_fd) {
+static int inspect_entry(int dir_fd, const char *name, size_t max, bool contents, TreeEntry *e, int *ret_fd) {
         _cleanup_close_ int fd = openat(dir_fd, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
         struct stat after;
         int r;
@@ -172,13 +172,13 @@ static int look(int dir_fd, const char *name, size_t max, bool contents, TreeEnt
         return 1;
 }
 
-int tree_look(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) {
+int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) {
         int r = -EAGAIN;
 
         for (unsigned tries = 0; tries < TRIES_MAX && r == -EAGAIN; tries++) {
                 _cleanup_close_ int fd = -EBADF;
 
-                r = look(dir_fd, name, BYTES_MAX, /* contents= */ true, ret, &fd);
+                r = inspect_entry(dir_fd, name, BYTES_MAX, /* contents= */ true, ret, &fd);
         }
         if (r == -EFBIG || r == -EBADFD || r == -EAGAIN) {
                 strcpy(ret->content, "?"); /* as in no snapshot */
@@ -301,15 +301,15 @@ static int link_same(const Walk *w, const TreeEntry *e, int to, const char *name
         return path ? linkat(AT_FDCWD, path, to, name, 0) >= 0 : -ENOMEM;
 }
 
-/* The last entry: as look(), and copied, but for what is in a directory. */
-static int look_and_copy(const Walk *w, int from, int to, const char *name, int *ret_fd) {
+/* The last entry: as inspect_entry(), and copied, but for what is in a directory. */
+static int inspect_and_copy(const Walk *w, int from, int to, const char *name, int *ret_fd) {
         TreeEntry *e = w->tree->entries + w->tree->n - 1;
         int r = -EAGAIN;
 
         for (unsigned tries = 0; tries < TRIES_MAX && r == -EAGAIN; tries++) {
                 _cleanup_close_ int fd = -EBADF;
 
-                r = look(from, name, BYTES_MAX - w->bytes, w->contents, e, &fd);
+                r = inspect_entry(from, name, BYTES_MAX - w->bytes, w->contents, e, &fd);
                 if (r > 0 && w->copy && !S_ISDIR(e->st.st_mode)) {
                         r = link_same(w, e, to, name);
                         if (r == 0)
@@ -324,7 +324,7 @@ static int look_and_copy(const Walk *w, int from, int to, const char *name, int 
         return r;
 }
 
-static int walk(Walk *w, int from, int to, const char *name, const char *path, unsigned depth);
+static int walk_tree(Walk *w, int from, int to, const char *name, const char *path, unsigned depth);
 
 static int walk_directory(Walk *w, int from, int to, const char *name, const char *path, unsigned depth) {
         _cleanup_strv_ char **names = NULL;
@@ -344,7 +344,7 @@ static int walk_directory(Walk *w, int from, int to, const char *name, const cha
         STRV_FOREACH (child, names) {
                 _cleanup_free_ char *child_path = format("%s/%s", path, *child);
 
-                r = child_path ? walk(w, from, made, *child, child_path, depth + 1) : -ENOMEM;
+                r = child_path ? walk_tree(w, from, made, *child, child_path, depth + 1) : -ENOMEM;
                 if (r < 0)
                         return r;
         }
@@ -353,17 +353,17 @@ static int walk_directory(Walk *w, int from, int to, const char *name, const cha
         return r >= 0 && w->copy && w->copy->sync && fsync(made) < 0 ? -errno : r;
 }
 
-static int walk(Walk *w, int from, int to, const char *name, const char *path, unsigned depth) {
+static int walk_tree(Walk *w, int from, int to, const char *name, const char *path, unsigned depth) {
         _cleanup_close_ int fd = -EBADF;
         const TreeEntry *e;
         int r;
 
         if (w->tree->n >= ENTRIES_MAX && depth > 0)
                 return 0;
-        r = append(w->tree, path);
+        r = append_tree_entry(w->tree, path);
         if (r < 0)
                 return r;
-        r = look_and_copy(w, from, to, name, &fd);
+        r = inspect_and_copy(w, from, to, name, &fd);
         if (depth > 0 && (r == 0 || r == -EAGAIN || r == -EBADFD || r == -EFBIG)) {
                 drop_last(w->tree);
                 return 0;
@@ -388,7 +388,7 @@ static int walk_root(Walk *w, const char *at, const char *root) {
         int r = from_path ? 0 : -ENOMEM;
 
         if (r >= 0 && from < 0)
-                return errno == ENOENT ? append(w->tree, root)
+                return errno == ENOENT ? append_tree_entry(w->tree, root)
                                        : fail(w->reterr, -errno, "%s cannot be reached: %s", root, strerror(errno));
         if (r >= 0 && w->copy) {
                 to_path = format("%s%.*s", w->copy->to, (int) n, root);
@@ -399,7 +399,7 @@ static int walk_root(Walk *w, const char *at, const char *root) {
                                     strerror(r < 0 ? -r : errno));
         }
         if (r >= 0)
-                r = walk(w, from, to, root + n + 1, root, 0);
+                r = walk_tree(w, from, to, root + n + 1, root, 0);
         return r >= 0 && w->copy && w->copy->sync && fsync(to) < 0 ? -errno : r;
 }
 

@@ -45,7 +45,7 @@ int tree_list(const char *at, char *const *roots, Tree **ret, char **reterr) _mu
 
 /* What is at one name in an open directory, without what is in it; `path`, for messages, is borrowed. What is too
  * large, or changes all the time, has a content that no other entry has. */
-int tree_look(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) _must_check_;
+int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) _must_check_;
 
 /* Makes `name` in the open directory what the copy of the entry below `at` is: -EBADMSG where that has another content
  * by now. tree_set_metadata(): its owner, mode, extended attributes and times alone, of something that is open. */

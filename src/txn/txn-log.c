@@ -107,7 +107,7 @@ static int is_torn(const char *line, size_t size, const char *previous, json_int
         return r == -ENOMEM ? r : r < 0;
 }
 
-static int damaged(const char *path, json_int_t seq, char **reterr) {
+static int fail_damaged_log(const char *path, json_int_t seq, char **reterr) {
         return fail(reterr, -EBADMSG,
                     "%s: record %" JSON_INTEGER_FORMAT
                     " is damaged, and not as a crash leaves it; nothing is done from "
@@ -140,7 +140,7 @@ static int parse_log(const char *path, const char *text, size_t size, json_t **r
                         r = begins_another(line, size - good) ? 0 : is_torn(line, size - good, sum, seq);
                         if (r > 0)
                                 break; /* the last record: what a crash leaves */
-                        return r < 0 ? r : damaged(path, seq, reterr);
+                        return r < 0 ? r : fail_damaged_log(path, seq, reterr);
                 }
                 if (json_array_append_new(records, record) < 0)
                         return -ENOMEM;
@@ -419,7 +419,7 @@ bool txn_was_committed(const json_t *records) {
         return false;
 }
 
-bool txn_is_looking(const json_t *records) {
+bool txn_is_checking_revert(const json_t *records) {
         for (size_t i = json_array_size(records); i > 0; i--) {
                 const char *type = json_get_string(json_array_get(records, i - 1), "type");
 

@@ -58,9 +58,9 @@ typedef enum TxnState {
 } TxnState;
 const char *txn_state_to_string(TxnState s); /* "empty", "running", …, "rolled-back", "stuck" */
 TxnState txn_state_of(const json_t *records);
-bool txn_was_committed(const json_t *records); /* its point of no return was passed */
-bool txn_state_is_final(TxnState s);           /* there is nothing left to recover */
-bool txn_is_looking(const json_t *records);    /* txn_look() was called, and is not over */
+bool txn_was_committed(const json_t *records);      /* its point of no return was passed */
+bool txn_state_is_final(TxnState s);                /* there is nothing left to recover */
+bool txn_is_checking_revert(const json_t *records); /* txn_begin_revert_check() was called, and is not over */
 
 /* The newest note of that key, borrowed; NULL where there is none. */
 const json_t *txn_noted(const json_t *records, const char *key);

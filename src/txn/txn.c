@@ -15,7 +15,7 @@ static _unused_ const char *phase(const Txn *t) {
 
 /* ---- writing and telling ---- */
 
-static void tell(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
+static void report_phase(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
         t->ops->report(t->world, &(TxnReport){ .phase = phase,
                                                .step = t->steps[i],
                                                .error = error,
@@ -31,12 +31,12 @@ static void begin_tries(Txn *t, uint64_t until) {
         t->until = until;
 }
 
-static void tell_failure(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
+static void report_failure(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
         t->since = t->since ?: now_boot();
-        tell(t, phase, i, error, why, again);
+        report_phase(t, phase, i, error, why, again);
 }
 
-static const Step *enter(Txn *t, size_t i) {
+static const Step *enter_step(Txn *t, size_t i) {
         t->at = i;
         if (t->ops->enter)
                 t->ops->enter(t->world, t->steps[i], (unsigned) i + 1, (unsigned) t->n_steps);
@@ -169,18 +169,18 @@ static int finish_step(Txn *t, size_t i, char **reterr) {
                 t->ops->no_cancel(t->world);
         }
 
-        tell(t, TXN_PHASE_DONE, i, 0, NULL, false);
+        report_phase(t, TXN_PHASE_DONE, i, 0, NULL, false);
         return 0;
 }
 
 static int run_step(Txn *t, size_t i, char **reterr) {
-        const Step *s = enter(t, i);
+        const Step *s = enter_step(t, i);
         _cleanup_free_ char *text = NULL;
         int r;
 
         r = t->ops->may_begin && !t->committed ? t->ops->may_begin(t->world, s, &text) : 1;
         if (r > 0) {
-                tell(t, TXN_PHASE_INTENT, i, 0, NULL, t->progress[i] == STEP_BEGUN);
+                report_phase(t, TXN_PHASE_INTENT, i, 0, NULL, t->progress[i] == STEP_BEGUN);
                 r = s->check ? s->check(t->world, &text) : 1;
         }
         if (r < 0)
@@ -190,7 +190,7 @@ static int run_step(Txn *t, size_t i, char **reterr) {
                 if (r < 0)
                         return r;
                 t->progress[i] = STEP_SKIPPED;
-                tell(t, TXN_PHASE_SKIPPED, i, 0, text, false);
+                report_phase(t, TXN_PHASE_SKIPPED, i, 0, text, false);
                 return 0;
         }
 
@@ -218,7 +218,7 @@ static int undo_once(Txn *t, bool quiet, char **reterr) {
                 return r;
         FAILPOINT("undo", NULL, "applied");
         if (!quiet)
-                tell(t, TXN_PHASE_UNDONE, t->at, 0, NULL, false);
+                report_phase(t, TXN_PHASE_UNDONE, t->at, 0, NULL, false);
         return 0;
 }
 
@@ -234,7 +234,7 @@ static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
                 return r;
         FAILPOINT("undo", NULL, "after-intent");
         if (wanted == TXN_ROLLED_BACK)
-                tell(t, TXN_PHASE_UNDO, t->at, 0, NULL, t->undoing);
+                report_phase(t, TXN_PHASE_UNDO, t->at, 0, NULL, t->undoing);
         t->undoing = true;
 
         begin_tries(t, deadline);
@@ -249,7 +249,7 @@ static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
                                         error_text(failure, r));
                 if (!again)
                         (void) (record(t, "undo-failed", t->at, r, error_text(failure, r), NULL) < 0);
-                tell_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, error_text(failure, r), again);
+                report_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, error_text(failure, r), again);
                 if (r != -ESTALE && now_boot() >= deadline && gives_up(t))
                         continue;
                 if (r == -ESTALE || now_boot() >= deadline) {
@@ -274,14 +274,14 @@ static int step_failed(Txn *t, size_t i, int error, const char *why, char **rete
         r = record(t, "failed", i, error, text, reterr);
         if (r < 0)
                 return r;
-        tell(t, TXN_PHASE_FAILED, i, error, error_text(why, error), false);
+        report_phase(t, TXN_PHASE_FAILED, i, error, error_text(why, error), false);
         return go_back(t, txn_end_in(t, i), text ?: t->steps[i]->name, reterr);
 }
 
 /* ---- after the commit ---- */
 
 /* One step, as often as it takes until the deadline; *told (owned) is the failure that was told last. */
-static int insist(Txn *t, size_t i, uint64_t deadline, char **told, char **reterr) {
+static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **reterr) {
         begin_tries(t, deadline);
         for (;;) {
                 _cleanup_free_ char *why = NULL, *text = NULL;
@@ -292,7 +292,7 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **told, char **reter
                 if (r == -ESTALE || r == -ESHUTDOWN)
                         return fail(reterr, r, "%s", r == -ESHUTDOWN ? SHUTTING_DOWN : error_text(why, r));
                 if (t->steps[i]->abandon) {
-                        tell(t, TXN_PHASE_FAILED, i, r, error_text(why, r), false);
+                        report_phase(t, TXN_PHASE_FAILED, i, r, error_text(why, r), false);
                         r = record(t, "failed", i, r, why, reterr);
                         return r < 0 ? r : txn_end(t, TXN_FAILED, why, reterr);
                 }
@@ -300,13 +300,13 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **told, char **reter
                               error_text(why, r));
                 if (!text)
                         return -ENOMEM;
-                tell_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, *told));
-                free(*told);
-                *told = TAKE_PTR(text);
+                report_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, *reported));
+                free(*reported);
+                *reported = TAKE_PTR(text);
                 if (now_boot() >= deadline && gives_up(t))
                         continue;
                 if (now_boot() >= deadline)
-                        return txn_end(t, TXN_STUCK, *told, reterr);
+                        return txn_end(t, TXN_STUCK, *reported, reterr);
                 r = wait_for_retry(t, reterr);
                 if (r < 0)
                         return r;
@@ -315,13 +315,13 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **told, char **reter
 
 static int go_forward(Txn *t, char **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
-        _cleanup_free_ char *told = last_words(t);
+        _cleanup_free_ char *reported = last_words(t);
 
         t->ops->no_cancel(t->world);
         for (size_t i = txn_commit_of(t) + 1; i < t->n_steps; i++) {
                 int r = t->progress[i] == STEP_DONE || t->progress[i] == STEP_SKIPPED
                                 ? 0
-                                : insist(t, i, deadline, &told, reterr);
+                                : insist(t, i, deadline, &reported, reterr);
 
                 if (r != 0)
                         return r;
@@ -337,15 +337,15 @@ static int go_forward(Txn *t, char **reterr) {
  * nobody knows yet. */
 static int happened(Txn *t, char **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
-        _cleanup_free_ char *told = NULL;
+        _cleanup_free_ char *reported = NULL;
         size_t i = txn_commit_of(t);
 
         if (t->reverted || t->back || t->progress[i] != STEP_BEGUN || !t->steps[i]->point_of_no_return)
                 return 0;
 
         t->ops->no_cancel(t->world);
-        (void) enter(t, i);
-        told = last_words(t);
+        (void) enter_step(t, i);
+        reported = last_words(t);
         begin_tries(t, deadline);
         for (;;) {
                 _cleanup_free_ char *why = NULL, *text = NULL;
@@ -357,11 +357,11 @@ static int happened(Txn *t, char **reterr) {
                               error_text(why, r));
                 if (!text)
                         return -ENOMEM;
-                tell_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, told));
-                free(told);
-                told = TAKE_PTR(text);
+                report_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, reported));
+                free(reported);
+                reported = TAKE_PTR(text);
                 if (now_boot() >= deadline)
-                        return fail(reterr, r, "%s", told);
+                        return fail(reterr, r, "%s", reported);
                 r = wait_for_retry(t, reterr);
                 if (r < 0)
                         return r;
@@ -451,7 +451,7 @@ int txn_recover(Txn *t, char **reterr) {
         FAILPOINT_RECOVERING();
         if (state == TXN_EMPTY)
                 return txn_end(t, TXN_REFUSED, why, reterr);
-        (void) enter(t, t->at);
+        (void) enter_step(t, t->at);
         if (txn_is_abandoned(t, t->at))
                 return end_abandoned(t, why, reterr);
         if (txn_is_complete(t))
@@ -463,7 +463,7 @@ int txn_recover(Txn *t, char **reterr) {
         return r != 0 ? r : go_back(t, txn_end_in(t, t->at), why, reterr);
 }
 
-int txn_look(Txn *t, char **reterr) {
+int txn_begin_revert_check(Txn *t, char **reterr) {
         if (!t->committed)
                 return fail(reterr, -EINVAL, "nothing of it is left to roll back");
         return txn_log_append(t->log, "probe", NULL, reterr);

@@ -102,7 +102,7 @@ int txn_end(Txn *t, TxnState state, const char *why, char **reterr) _must_check_
 /* From here until txn_revert() or txn_refuse_revert() it is checked whether a transaction that succeeded can be rolled
  * back. The check may lock something: until it is over, the transaction has not ended, and who recovers it must unlock
  * that, and refuse. */
-int txn_look(Txn *t, char **reterr) _must_check_;
+int txn_begin_revert_check(Txn *t, char **reterr) _must_check_;
 
 /* Rolls a transaction that succeeded back, as if it failed now; the caller has made sure that nothing it would undo was
  * changed since by somebody else. `why` is the sentence for it. Returns as txn_run(); -EINVAL where it has

@@ -32,7 +32,7 @@ static socklen_t make_sockaddr(const char *address, uint16_t port, struct sockad
 }
 
 /* A socket that connects, left to the end of the process; or -1, and *ret_error says what became of it at once. */
-static int begin(const char *url, int *ret_error) {
+static int begin_connect(const char *url, int *ret_error) {
         struct sockaddr_storage to;
         char address[ADDRESS_MAX];
         uint16_t port;
@@ -91,7 +91,7 @@ int connect_all(char *const *urls, unsigned n) {
         if (n > 0 && (!fds || !errors))
                 return -ENOMEM;
         for (unsigned i = 0; i < n; i++)
-                fds[i] = (struct pollfd){ .fd = begin(urls[i], errors + i), .events = POLLOUT };
+                fds[i] = (struct pollfd){ .fd = begin_connect(urls[i], errors + i), .events = POLLOUT };
         r = wait_for_all(fds, errors, n);
         for (unsigned i = 0; i < n && r >= 0; i++)
                 if (puts(word_of(errors[i])) == EOF)

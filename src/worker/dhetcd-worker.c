@@ -54,7 +54,7 @@ static int exit_status(int state) {
         }
 }
 
-static int run(Work *w, char **reterr) {
+static int run_job(Work *w, char **reterr) {
         int r = window_arm(w);
 
         return r < 0 ? fail(reterr, r, "no timer for the end of the window: %s", strerror(-r))
@@ -73,7 +73,7 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
                         return r;
         }
         if (others_were_asked(w) || txn_recall(w->transaction, JOB_TAKEOVER_NOTE))
-                r = away_recall(w, without, reterr);
+                r = lost_host_recall(w, without, reterr);
         else if (job_traits(w->kind)->nodes_max > 0)
                 FOREACH_PLANNED (h, w)
                         h->asked_lock = false;
@@ -95,7 +95,7 @@ static int recover(Work *w, const TxnLimits *limits, bool retry, const char *wit
         const char *result = getenv("SERVICE_RESULT"), *status = getenv("EXIT_STATUS"); /* as ExecStopPost= */
         _cleanup_free_ char *why = NULL, *what = job_phrase(job_traits(w->kind)->noun, w->nodes),
                             *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
-        bool looking; /* whether what has succeeded can be rolled back */
+        bool checking; /* whether what has succeeded can be rolled back */
         TxnState state;
         int r;
 
@@ -106,12 +106,12 @@ static int recover(Work *w, const TxnLimits *limits, bool retry, const char *wit
         state = txn_state_of(records);
         if (txn_state_is_final(state) || (state == TXN_STUCK && !retry))
                 return state;
-        looking = txn_is_looking(records);
-        if (!looking)
+        checking = txn_is_checking_revert(records);
+        if (!checking)
                 work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL,
                            "Recovering the %s, which was left %s%s", what ?: w->job, txn_state_to_string(state),
                            how ?: "");
-        r = recall(w, /* needs_etcd= */ !looking, without, &why);
+        r = recall(w, /* needs_etcd= */ !checking, without, &why);
         if (r >= 0)
                 r = takeover_prepare(w, limits, reterr);
         else if (r == -ENOENT && w->n_hosts == 0) /* without a plan nothing was begun but the preflight */
@@ -122,7 +122,7 @@ static int recover(Work *w, const TxnLimits *limits, bool retry, const char *wit
                 r = takeover_not_possible(w, r, error_text(why, r), reterr);
         if (r != 0)
                 return r;
-        return looking ? work_recover_look(w, limits, reterr) : txn_recover(w->transaction, reterr);
+        return checking ? work_recover_revert_check(w, limits, reterr) : txn_recover(w->transaction, reterr);
 }
 
 /* While we were at it another host took the job over: its outcome is ours. */
@@ -140,7 +140,7 @@ static int give_way(Work *w, const TxnLimits *limits, int r, char **reterr) {
 static int revert(Work *w, const TxnLimits *limits, char **reterr) {
         _cleanup_json_ json_t *records = NULL;
         _cleanup_free_ char *why = NULL;
-        bool looks; /* it has locked hosts */
+        bool checking; /* it has locked hosts */
         int r;
 
         r = txn_log_read(w->dir, &records, NULL, reterr);
@@ -149,7 +149,7 @@ static int revert(Work *w, const TxnLimits *limits, char **reterr) {
         if (txn_state_of(records) != TXN_SUCCEEDED && txn_state_of(records) != TXN_FAILED)
                 return recover(w, limits, /* retry= */ true, NULL, reterr);
         r = recall(w, /* needs_etcd= */ true, NULL, &why);
-        looks = r >= 0;
+        checking = r >= 0;
         if (r >= 0)
                 r = work_check_revert(w, w->force, &why);
         if (r >= 0)
@@ -157,12 +157,12 @@ static int revert(Work *w, const TxnLimits *limits, char **reterr) {
 
         work_event(w, EVENT_TXN_REVERT_REFUSED, LOG_ERR, NULL,
                    "Job %s cannot be rolled back, and nothing was changed: %s", w->job, error_text(why, r));
-        r = looks ? work_end_look(w, limits, error_text(why, r), reterr)
-                  : txn_refuse_revert(w->transaction, error_text(why, r), reterr);
+        r = checking ? work_end_revert_check(w, limits, error_text(why, r), reterr)
+                     : txn_refuse_revert(w->transaction, error_text(why, r), reterr);
         return r != 0 ? r : TXN_REFUSED;
 }
 
-static int follow(Work *w, char **reterr) {
+static int follow_lost_hosts(Work *w, char **reterr) {
         int r = work_load_plan(w, reterr);
 
         if (r >= 0)
@@ -170,7 +170,7 @@ static int follow(Work *w, char **reterr) {
         if (r >= 0)
                 r = work_open_etcd(w, reterr);
         if (r >= 0)
-                r = away_follow(w, reterr);
+                r = lost_host_follow(w, reterr);
         return r < 0 ? r : TXN_SUCCEEDED;
 }
 
@@ -203,7 +203,7 @@ static int open_cancel_fd(void) {
 }
 
 /* A verb, a job, and with "retry" a number of seconds and perhaps the address of a host. */
-static int parse(int argc, char *argv[], Verb *ret, uint64_t *ret_budget) {
+static int parse_arguments(int argc, char *argv[], Verb *ret, uint64_t *ret_budget) {
         static const char *const names[_VERB_MAX] = { "run", "recover", "retry", "revert", "follow" };
         unsigned long seconds = 0;
         char *end = NULL;
@@ -229,15 +229,15 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, char *
         if (r < 0)
                 return r;
         (void) sd_notify(0, "READY=1");
-        r = verb == RUN      ? run(w, reterr)
+        r = verb == RUN      ? run_job(w, reterr)
             : verb == REVERT ? revert(w, &limits, reterr)
-            : verb == FOLLOW ? follow(w, reterr)
+            : verb == FOLLOW ? follow_lost_hosts(w, reterr)
                              : recover(w, &limits, verb == RETRY, without, reterr);
         return verb == FOLLOW ? r : give_way(w, &limits, r, reterr);
 }
 
 /* Nothing is changed; the answer is one line of JSON for the daemon. */
-static int look_and_tell(const char *request, int cancel_fd) {
+static int probe_and_print(const char *request, int cancel_fd) {
         const char *dir = getenv("RUNTIME_DIRECTORY");
         _cleanup_json_ json_t *answer = NULL;
 
@@ -245,7 +245,7 @@ static int look_and_tell(const char *request, int cancel_fd) {
                 fprintf(stderr, "RUNTIME_DIRECTORY is not set\n");
                 return EXIT_USAGE;
         }
-        answer = look(request, dir, cancel_fd);
+        answer = probe_run(request, dir, cancel_fd);
         if (!answer || json_dumpf(answer, stdout, JSON_COMPACT) < 0 || putchar('\n') == EOF || fflush(stdout) == EOF)
                 return EXIT_REFUSED;
         return EXIT_SUCCEEDED;
@@ -303,11 +303,11 @@ int main(int argc, char *argv[]) {
 #endif
         if (argc == 3 && streq(argv[1], "probe")) {
                 cancel_fd = open_cancel_fd();
-                return look_and_tell(argv[2], cancel_fd);
+                return probe_and_print(argv[2], cancel_fd);
         }
         if (argc >= 2 && streq(argv[1], "connect"))
                 return connect_all(argv + 2, (unsigned) argc - 2) < 0 ? EXIT_REFUSED : EXIT_SUCCEEDED;
-        if (parse(argc, argv, &verb, &budget) < 0) {
+        if (parse_arguments(argc, argv, &verb, &budget) < 0) {
                 fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow JOB\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"

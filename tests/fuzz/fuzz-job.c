@@ -30,7 +30,7 @@ static void check_job(const json_t *text) {
 static Work *load(const json_t *request) {
         _cleanup_free_ char *why = NULL;
         Work *w = NULL;
-        int r = work_new_look(request, fuzz_dir(), -1, &w, &why);
+        int r = work_new_probe(request, fuzz_dir(), -1, &w, &why);
 
         MUST_EXPLAIN(r, why);
         return w;

@@ -66,7 +66,7 @@ static void ask_records(const json_t *records) {
         MUST(!why == !txn_cause_of(records));
         MUST(!txn_last_words_of(records) || why);
         MUST(!txn_advice_of(records) || state == TXN_STUCK);
-        (void) txn_is_looking(records);
+        (void) txn_is_checking_revert(records);
         (void) txn_noted(records, "backup");
         (void) txn_was_stuck(records, why, txn_advice_of(records));
         (void) txn_is_recorded(records, "failed", "unpack", why);

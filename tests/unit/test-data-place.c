@@ -64,7 +64,7 @@ static void expect_restored(const json_t *was) {
 }
 
 static void test_absent(void **state) {
-        _cleanup_json_ json_t *was_parent = data_place_look(parent, true), *was = data_place_look(data, false);
+        _cleanup_json_ json_t *was_parent = data_place_inspect(parent, true), *was = data_place_inspect(data, false);
 
         expect_restored(was_parent);
         expect_restored(was);
@@ -81,7 +81,7 @@ static void test_absent(void **state) {
 
 /* What etcd wrote is never removed, and what was moved aside may stay. */
 static void test_absent_and_now_in_use(void **state) {
-        _cleanup_json_ json_t *was_parent = data_place_look(parent, true), *was = data_place_look(data, false);
+        _cleanup_json_ json_t *was_parent = data_place_inspect(parent, true), *was = data_place_inspect(data, false);
         _cleanup_free_ char *aside = format("%s.dhetcd-ab12cd34-1.start-failed", data);
 
         make(parent);
@@ -103,7 +103,7 @@ static void test_empty(void **state) {
 
         make(parent);
         make(data);
-        was = data_place_look(data, false);
+        was = data_place_inspect(data, false);
         spoil(data);
         expect_difference(was, "belonged to");
         assert_int_equal(data_place_restore(was, NULL), 1);
@@ -113,7 +113,7 @@ static void test_empty(void **state) {
         expect_difference(was, "was empty and is absent");
         assert_int_equal(data_place_restore(was, NULL), 1);
         expect_restored(was);
-        again = data_place_look(data, false);
+        again = data_place_inspect(data, false);
         assert_true(json_equal(was, again));
 }
 
@@ -124,8 +124,8 @@ static void test_in_use(void **state) {
         make(parent);
         make(data);
         fill(data, "file");
-        was = data_place_look(data, false);
-        was_parent = data_place_look(parent, true);
+        was = data_place_inspect(data, false);
+        was_parent = data_place_inspect(parent, true);
         spoil(data);
         spoil(parent);
         assert_int_equal(data_place_restore(was, NULL), 1);
@@ -154,7 +154,7 @@ static void test_symlink(void **state) {
         assert_int_equal(symlink(data, link), 0);
         if (geteuid() != 0)
                 skip();
-        was = data_place_look(link, false);
+        was = data_place_inspect(link, false);
         spoil(data);
         assert_int_equal(data_place_restore(was, NULL), 1);
         expect_restored(was);
@@ -162,7 +162,7 @@ static void test_symlink(void **state) {
         assert_int_equal(lchown(link, 1234, 4321), 0);
         assert_int_equal(data_place_find(link, &p, &why), -EPERM);
         assert_non_null(strstr(why, "root did not make"));
-        assert_null(data_place_look(link, false));
+        assert_null(data_place_inspect(link, false));
         spoil(data);
         assert_true(data_place_restore(was, NULL) < 0);
         expect_difference(was, "cannot be examined any more");

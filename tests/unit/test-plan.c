@@ -90,7 +90,7 @@ static void test_others_were_asked(void **state) {
                 TxnLog *log = NULL;
 
                 assert_non_null(mkdtemp(dir));
-                assert_return_code(work_new_look(request, dir, -1, &w, NULL), 0);
+                assert_return_code(work_new_probe(request, dir, -1, &w, NULL), 0);
                 assert_return_code(txn_log_open(dir, /* create= */ true, &log, NULL), 0);
                 assert_return_code(txn_log_append(log, "intent", intent, NULL), 0);
                 txn_log_free(log);
@@ -148,7 +148,7 @@ static Work *make_addition(const char *const *nodes, const char *options) {
 
         for (; *nodes; nodes++)
                 json_array_append_new(json_object_get(request, "nodes"), json_string(*nodes));
-        if (work_new_look(request, "/nonexistent", -1, &w, &why) < 0)
+        if (work_new_probe(request, "/nonexistent", -1, &w, &why) < 0)
                 fail_msg("%s", why);
         return w;
 }

@@ -19,7 +19,7 @@ static Work *make_addition(void) {
         EtcdMembers members = { .items = &one, .n = 1 };
         Work *w;
 
-        assert_return_code(work_new_look(request, "/nonexistent", -1, &w, NULL), 0);
+        assert_return_code(work_new_probe(request, "/nonexistent", -1, &w, NULL), 0);
         assert_return_code(preflight_plan_hosts(w, &members, NULL), 0);
         w->cluster_id = strdup("c1");
         return w;

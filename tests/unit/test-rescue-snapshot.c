@@ -30,7 +30,7 @@ static int setup(void **state) {
         strcpy(dir + strlen(dir) - 6, "XXXXXX");
         assert_non_null(mkdtemp(dir));
         file = format("%s/file", dir);
-        assert_return_code(work_new_look(request, dir, -1, &w, NULL), 0);
+        assert_return_code(work_new_probe(request, dir, -1, &w, NULL), 0);
         assert_return_code(txn_log_open(dir, /* create= */ true, &log, NULL), 0);
         txn_log_free(log);
         assert_return_code(

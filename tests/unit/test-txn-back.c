@@ -146,7 +146,7 @@ static TxnState logged_state(bool *ret_looking) {
         _cleanup_json_ json_t *records = NULL;
 
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
-        *ret_looking = txn_is_looking(records);
+        *ret_looking = txn_is_checking_revert(records);
         return txn_state_of(records);
 }
 
@@ -160,7 +160,7 @@ static void test_look(void **state) {
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
         assert_int_equal(logged_state(&looking), TXN_SUCCEEDED);
         assert_false(looking);
-        assert_int_equal(txn_look(t, NULL), 0);
+        assert_int_equal(txn_begin_revert_check(t, NULL), 0);
         assert_int_equal(logged_state(&looking), TXN_FORWARD);
         assert_true(looking);
         assert_int_equal(txn_end(t, TXN_STUCK, "a host is away", NULL), TXN_STUCK);
@@ -170,7 +170,7 @@ static void test_look(void **state) {
         assert_int_equal(logged_state(&looking), TXN_SUCCEEDED);
         assert_false(looking);
 
-        assert_int_equal(txn_look(t, NULL), 0);
+        assert_int_equal(txn_begin_revert_check(t, NULL), 0);
         assert_int_equal(txn_revert(t, "asked for", NULL), TXN_ROLLED_BACK);
         assert_int_equal(logged_state(&looking), TXN_ROLLED_BACK);
         assert_false(looking);

@@ -158,7 +158,7 @@ static void test_final_reverted(void **state) {
         assert_true(killed_at(4, AFTER_APPLY, run));
         assert_int_equal(drive(true, 0), TXN_FAILED);
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-        assert_int_equal(txn_look(t, NULL), 0);
+        assert_int_equal(txn_begin_revert_check(t, NULL), 0);
         assert_int_equal(txn_refuse_revert(t, "no", NULL), 0);
         t = txn_free(t);
         assert_int_equal(drive(true, 0), TXN_FAILED);

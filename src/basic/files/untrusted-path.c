@@ -55,7 +55,7 @@ static int append_component(Resolve *s, const char *name) {
 }
 
 /* The symlink that is the last component of what is resolved. */
-static int follow(Resolve *s, uid_t owner, char **reterr) {
+static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
         char target[PATH_MAX], rest[PATH_MAX];
         ssize_t n;
 
@@ -82,7 +82,7 @@ static int follow(Resolve *s, uid_t owner, char **reterr) {
         return 0;
 }
 
-static int resolve(const char *path, bool roots, uid_t *guide, char **ret, char **reterr) {
+static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **ret, char **reterr) {
         Resolve s = { .real = "", .roots = roots, .guide = guide };
         int r;
 
@@ -109,7 +109,7 @@ static int resolve(const char *path, bool roots, uid_t *guide, char **ret, char 
                 }
                 r = s.roots ? check_owner(s.real, &st, reterr) : 0;
                 if (r >= 0 && S_ISLNK(st.st_mode))
-                        r = follow(&s, st.st_uid, reterr);
+                        r = follow_symlink(&s, st.st_uid, reterr);
                 if (r < 0)
                         return r;
         }
@@ -119,7 +119,7 @@ static int resolve(const char *path, bool roots, uid_t *guide, char **ret, char 
 }
 
 int untrusted_path_resolve(const char *path, char **ret, char **reterr) {
-        return resolve(path, /* roots= */ false, /* guide= */ NULL, ret, reterr);
+        return resolve_symlinks(path, /* roots= */ false, /* guide= */ NULL, ret, reterr);
 }
 
 /* What the path leads to, all that is below it, and where links in it lead. */
@@ -137,7 +137,7 @@ static int check_tree(const char *path, char **reterr) {
                         r = fail(reterr, -e->fts_errno, "%s cannot be examined: %s", e->fts_path,
                                  strerror(e->fts_errno));
                 else if (e->fts_info == FTS_SL || e->fts_info == FTS_SLNONE)
-                        r = resolve(e->fts_path, /* roots= */ true, /* guide= */ NULL, &real, reterr);
+                        r = resolve_symlinks(e->fts_path, /* roots= */ true, /* guide= */ NULL, &real, reterr);
                 else if (e->fts_info != FTS_DP)
                         r = check_owner(e->fts_path, e->fts_statp, reterr);
         }
@@ -149,7 +149,7 @@ static int check_tree(const char *path, char **reterr) {
 
 int root_owned_check(const char *path, char **reterr) {
         _cleanup_free_ char *real = NULL;
-        int r = resolve(path, /* roots= */ true, /* guide= */ NULL, &real, reterr);
+        int r = resolve_symlinks(path, /* roots= */ true, /* guide= */ NULL, &real, reterr);
 
         return r < 0 ? r : check_tree(real, reterr);
 }
@@ -157,17 +157,17 @@ int root_owned_check(const char *path, char **reterr) {
 /* ---- opening ---- */
 
 /* One component; where it is missing and there is a mode, it is made. */
-static int enter(int fd, const char *name, const mode_t *mode) {
+static int open_component(int fd, const char *name, const mode_t *mode) {
         int next = openat(fd, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 
         if (next >= 0 || errno != ENOENT || !mode)
                 return next < 0 ? -errno : next;
         if ((mkdirat(fd, name, *mode) < 0 && errno != EEXIST) || fsync(fd) < 0)
                 return -errno;
-        return enter(fd, name, NULL);
+        return open_component(fd, name, NULL);
 }
 
-static int walk(const char *path, const mode_t *mode) {
+static int walk_path(const char *path, const mode_t *mode) {
         _cleanup_close_ int fd = open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         char copy[PATH_MAX], *save = NULL;
 
@@ -178,7 +178,7 @@ static int walk(const char *path, const mode_t *mode) {
         strcpy(copy, path);
 
         for (char *name = strtok_r(copy, "/", &save); fd >= 0 && name; name = strtok_r(NULL, "/", &save)) {
-                int next = enter(fd, name, mode);
+                int next = open_component(fd, name, mode);
 
                 if (next < 0)
                         return next;
@@ -189,7 +189,7 @@ static int walk(const char *path, const mode_t *mode) {
 }
 
 int untrusted_path_open(const char *path) {
-        return walk(path, NULL);
+        return walk_path(path, NULL);
 }
 
 int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_size, char **reterr) {
@@ -199,7 +199,7 @@ int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_si
         struct stat st;
         int r;
 
-        r = resolve(path, /* roots= */ false, &guide, &real, reterr);
+        r = resolve_symlinks(path, /* roots= */ false, &guide, &real, reterr);
         if (r < 0)
                 return r;
         parent = strndup(real, (size_t) (strrchr(real, '/') - real) ?: 1);
@@ -224,7 +224,7 @@ int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_si
 }
 
 int untrusted_path_make(const char *path, mode_t mode) {
-        _cleanup_close_ int fd = walk(path, &mode);
+        _cleanup_close_ int fd = walk_path(path, &mode);
 
         return fd < 0 ? fd : 0;
 }

@@ -107,7 +107,7 @@ static bool is_of(const json_t *line, const char *host) {
         return streq(json_get_string(line, "host"), host);
 }
 
-static char **find_hosts(const json_t *lines) {
+static char **find_timeline_hosts(const json_t *lines) {
         _cleanup_strv_ char **hosts = NULL;
         json_t *line;
         size_t i;
@@ -143,7 +143,7 @@ static void draw_host(Chart *c, const json_t *job, const json_t *lines, const ch
 
 /* ---- the learner ---- */
 
-static json_int_t lag_of(const json_t *line) {
+static json_int_t lag_of_line(const json_t *line) {
         json_int_t done = json_get_integer(line, "done", 0), total = json_get_integer(line, "total", 0);
 
         return streq(json_get_string(line, "what"), "entries") ? total > done ? total - done : 0 : -1;
@@ -157,7 +157,7 @@ static void draw_lag_lines(Chart *c, const json_t *lines, json_int_t most) {
         size_t i;
 
         json_array_foreach ((json_t *) lines, i, line) {
-                if (lag_of(line) < 0)
+                if (lag_of_line(line) < 0)
                         continue;
                 if (!open || !streq(json_get_string(line, "node"), node))
                         fprintf(c->f, "%s<polyline stroke-linecap=\"round\" class=\"lag\" points=\"",
@@ -166,7 +166,7 @@ static void draw_lag_lines(Chart *c, const json_t *lines, json_int_t most) {
                 node = json_get_string(line, "node");
                 fprintf(c->f, "%.1f,%.1f ", x_of(c, json_get_integer(line, "usec", 0)),
                         c->y + LAG_HEIGHT - 4 -
-                                (most > 0 ? (LAG_HEIGHT - 8) * (double) lag_of(line) / (double) most : 0));
+                                (most > 0 ? (LAG_HEIGHT - 8) * (double) lag_of_line(line) / (double) most : 0));
         }
         if (open)
                 fputs("\"/>\n", c->f);
@@ -178,7 +178,7 @@ static void draw_lag(Chart *c, const json_t *lines) {
         size_t i;
 
         json_array_foreach ((json_t *) lines, i, line)
-                most = lag_of(line) > most ? lag_of(line) : most;
+                most = lag_of_line(line) > most ? lag_of_line(line) : most;
         if (most < 0)
                 return;
         label(c, "raft lag");
@@ -220,7 +220,7 @@ static void draw_axis(const Chart *c, double top) {
 void report_svg(FILE *f, const json_t *data) {
         const json_t *steps = json_object_get(json_object_get(data, "job"), "steps");
         const json_t *lines = json_object_get(data, "lines");
-        _cleanup_strv_ char **hosts = find_hosts(lines);
+        _cleanup_strv_ char **hosts = find_timeline_hosts(lines);
         _cleanup_free_ char *body = NULL;
         size_t size, i;
         json_t *step;

@@ -59,7 +59,7 @@ static bool is_class(const char *state) {
         return state && strspn(state, "abcdefghijklmnopqrstuvwxyz-") == strlen(state);
 }
 
-static void write_job(FILE *f, const json_t *job) {
+static void write_job_section(FILE *f, const json_t *job) {
         const char *state = json_get_string(job, "state");
 
         fputs("<h1>Job ", f);
@@ -158,7 +158,7 @@ static void write_change(FILE *f, const json_t *change) {
         fputs("</pre>\n", f);
 }
 
-static void write_changes(FILE *f, const json_t *job, const json_t *changes) {
+static void write_changes_section(FILE *f, const json_t *job, const json_t *changes) {
         const char *address;
         json_t *list, *change;
         size_t i;
@@ -226,11 +226,11 @@ char *report_html(const json_t *data) {
         fputs("<title>dhetcd job ", f);
         html_escape(f, json_get_string(job, "job") ?: "?");
         fputs("</title>\n</head>\n<body>\n", f);
-        write_job(f, job);
+        write_job_section(f, job);
         report_svg(f, data);
         write_gaps(f, json_object_get(data, "gaps"));
         write_steps(f, job);
-        write_changes(f, job, json_object_get(data, "changes"));
+        write_changes_section(f, job, json_object_get(data, "changes"));
         write_lines(f, job, json_object_get(data, "lines"));
         fputs("<footer><p>Written by dhetcd " DHETCD_VERSION ".</p></footer>\n</body>\n</html>\n", f);
         if (fclose(f) != 0) {

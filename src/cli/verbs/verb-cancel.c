@@ -26,7 +26,7 @@ static int call_with_job(const char *method, const char *job, const char *types,
 }
 
 /* client_ask() over a connection of its own: to follow a job takes long. */
-static int ask(const char *method, const char *argument, json_t **ret) {
+static int call_manager(const char *method, const char *argument, json_t **ret) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int k = client_open(&bus);
 
@@ -36,13 +36,13 @@ static int ask(const char *method, const char *argument, json_t **ret) {
 /* The first job whose `key` is `value`; NULL where there is none. */
 static int find_job(const char *key, const char *value, json_t **ret) {
         _cleanup_json_ json_t *jobs = NULL;
-        int k = ask("ListJobs", NULL, &jobs);
+        int k = call_manager("ListJobs", NULL, &jobs);
 
         *ret = json_incref(json_find(jobs, key, value));
         return k;
 }
 
-static int tell_canceled(const char *id, const json_t *job) {
+static int print_canceled(const char *id, const json_t *job) {
         if (args.json != JSON_OFF)
                 return print_json_string("job", id);
         if (args.quiet)
@@ -65,11 +65,11 @@ int verb_cancel(int argc, char **argv) {
 
         if (k == EXIT_DONE)
                 k = find_job("job", argv[1], &job);
-        return k == EXIT_DONE ? tell_canceled(argv[1], job) : k;
+        return k == EXIT_DONE ? print_canceled(argv[1], job) : k;
 }
 
 /* With --no-block: the job continues in the background. */
-static int tell_asked(const char *job) {
+static int print_requested(const char *job) {
         return args.json != JSON_OFF ? print_json_string("job", job) : EXIT_DONE;
 }
 
@@ -93,7 +93,7 @@ int verb_rollback(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (!args.block)
-                return tell_asked(argv[1]);
+                return print_requested(argv[1]);
         k = follow_job(argv[1], since, FOLLOW_WATCH);
         return k == EXIT_ROLLED_BACK ? EXIT_DONE : k == EXIT_DONE ? EXIT_FAILED : k;
 }
@@ -125,7 +125,7 @@ static int recover_all(void) {
         int k;
 
         password_agent_open();
-        k = ask("RecoverAll", NULL, &open);
+        k = call_manager("RecoverAll", NULL, &open);
         /* A job that was rolled back, or refused, is no failure here: nothing is left open. */
         json_array_foreach (open, i, id) {
                 int end = follow_job(json_string_value(id), since, FOLLOW_SILENT);
@@ -135,7 +135,7 @@ static int recover_all(void) {
                         return end;
                 stuck = end == EXIT_STUCK || stuck;
                 if (k == EXIT_DONE && args.json != JSON_OFF)
-                        k = ask("GetJob", json_string_value(id), &job);
+                        k = call_manager("GetJob", json_string_value(id), &job);
                 if (job && json_array_append_new(jobs, job) < 0)
                         return client_fail(-ENOMEM);
         }
@@ -160,6 +160,6 @@ int verb_recover(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (!args.block)
-                return tell_asked(argv[1]);
+                return print_requested(argv[1]);
         return follow_job(argv[1], since, FOLLOW_WATCH);
 }

@@ -34,7 +34,7 @@ static void print_causes(const json_t *members) {
         }
 }
 
-static void print_summary(const json_t *cluster) {
+static void print_cluster_summary(const json_t *cluster) {
         json_int_t voters = json_get_integer(cluster, "voters", 0);
         json_int_t healthy = json_get_integer(cluster, "healthy_voters", 0);
         json_int_t working = json_get_integer(cluster, "working_voters", 0);
@@ -84,7 +84,7 @@ int cluster_print(const json_t *cluster) {
 
         putchar('\n');
         print_causes(members);
-        print_summary(cluster);
+        print_cluster_summary(cluster);
         return k;
 }
 

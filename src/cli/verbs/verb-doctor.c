@@ -19,13 +19,13 @@ static bool is_note(const json_t *finding) {
         return streq(json_get_string(finding, "severity"), "note");
 }
 
-static void print_line(const char *before, const char *text) {
+static void print_prefixed(const char *before, const char *text) {
         fputs(before, stdout);
         print_clean(stdout, text);
         putchar('\n');
 }
 
-static void print_details(const json_t *findings) {
+static void print_finding_details(const json_t *findings) {
         json_t *f;
         size_t i;
 
@@ -35,11 +35,11 @@ static void print_details(const json_t *findings) {
                 printf("\n%s%s%s%s%s: ",
                        colour_on(STDOUT_FILENO, word_colour(json_get_string(f, "severity"), COLOUR_NONE)),
                        json_get_string(f, "id") ?: "?", colour_off(STDOUT_FILENO), host ? " on " : "", host ?: "");
-                print_line("", json_get_string(f, "cause") ?: "?");
-                print_line("  seen: ", json_get_string(f, "evidence") ?: "?");
+                print_prefixed("", json_get_string(f, "cause") ?: "?");
+                print_prefixed("  seen: ", json_get_string(f, "evidence") ?: "?");
                 if (json_get_string(f, "command")) {
                         printf("  fix%s%s", where ? " on " : "", where ?: "");
-                        print_line(": ", json_get_string(f, "command"));
+                        print_prefixed(": ", json_get_string(f, "command"));
                 }
         }
 }
@@ -53,7 +53,7 @@ static size_t count(const json_t *findings, bool fixable) {
         return n;
 }
 
-static void print_summary(const json_t *findings) {
+static void print_findings_summary(const json_t *findings) {
         size_t n = count(findings, false), fixable = count(findings, true);
 
         if (n == 0)
@@ -69,14 +69,14 @@ static int print_findings(const json_t *findings) {
         bool any = json_array_size(findings) > 0;
         int k = any ? table_show(columns, ELEMENTSOF(columns), findings) : EXIT_DONE;
 
-        print_details(findings);
+        print_finding_details(findings);
         if (any)
                 putchar('\n');
-        print_summary(findings);
+        print_findings_summary(findings);
         return k;
 }
 
-static int ask(sd_bus *bus, json_t **ret) {
+static int request_findings(sd_bus *bus, json_t **ret) {
         int k = client_ask(bus, "Examine", NULL, ret);
 
         if (k == EXIT_DONE && !json_is_array(json_object_get(*ret, "findings"))) {
@@ -88,7 +88,7 @@ static int ask(sd_bus *bus, json_t **ret) {
         return k;
 }
 
-static int show(const json_t *findings) {
+static int show_findings(const json_t *findings) {
         int k = args.json != JSON_OFF ? print_json(findings) : print_findings(findings);
 
         return k == EXIT_DONE && count(findings, false) > 0 ? EXIT_FOUND : k;
@@ -100,14 +100,14 @@ static int fix(sd_bus *bus, const json_t *findings) {
         int k;
 
         if (count(findings, true) == 0)
-                return show(findings);
+                return show_findings(findings);
         if (args.json == JSON_OFF && !args.quiet)
                 (void) print_findings(findings);
         k = start_job(bus, "repair", NULL);
         if (k != EXIT_DONE || args.json != JSON_OFF || !args.block)
                 return k;
-        k = ask(bus, &after);
-        return k == EXIT_DONE ? show(json_object_get(after, "findings")) : k;
+        k = request_findings(bus, &after);
+        return k == EXIT_DONE ? show_findings(json_object_get(after, "findings")) : k;
 }
 
 int verb_doctor(int argc, char **argv) {
@@ -119,12 +119,12 @@ int verb_doctor(int argc, char **argv) {
         password_agent_open();
         k = client_open(&bus);
         if (k == EXIT_DONE)
-                k = ask(bus, &v);
+                k = request_findings(bus, &v);
         if (k != EXIT_DONE)
                 return k;
         findings = json_object_get(v, "findings");
         if (args.fix)
                 return fix(bus, findings);
         pager_open();
-        return show(findings);
+        return show_findings(findings);
 }

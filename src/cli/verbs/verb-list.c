@@ -18,7 +18,7 @@ static const Column columns[] = {
 };
 
 /* What is still to come, below the jobs. */
-static int list_schedules(sd_bus *bus) {
+static int print_schedules_section(sd_bus *bus) {
         _cleanup_json_ json_t *schedules = NULL;
         int k = args.legend ? schedules_read(bus, &schedules) : EXIT_DONE;
 
@@ -61,5 +61,5 @@ int verb_list(int argc, char **argv) {
         if (args.json != JSON_OFF)
                 return print_json(jobs);
         k = print_jobs(jobs);
-        return k == EXIT_DONE ? list_schedules(bus) : k;
+        return k == EXIT_DONE ? print_schedules_section(bus) : k;
 }

@@ -76,7 +76,7 @@ static void print_wrapped(const char *label, const char *text) {
 }
 
 /* What is done for each node is shown for the first. */
-static void print_details(const json_t *steps, const char *first_node) {
+static void print_step_details(const json_t *steps, const char *first_node) {
         size_t i;
         json_t *s;
 
@@ -120,7 +120,7 @@ static void print_totals(const json_t *v) {
         printf("Afterwards: %lld voting members.\n", (long long) json_get_integer(v, "members_after", 0));
 }
 
-static int print_steps(const json_t *v) {
+static int print_planned_steps(const json_t *v) {
         const char *first_node = json_string_value(json_array_get(json_object_get(v, "nodes"), 0));
         const json_t *steps = json_object_get(v, "steps");
         _cleanup_json_ json_t *rows = json_array();
@@ -133,7 +133,7 @@ static int print_steps(const json_t *v) {
                         return client_fail(-ENOMEM);
         k = table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
-        print_details(steps, first_node);
+        print_step_details(steps, first_node);
         print_totals(v);
         return k;
 }
@@ -171,7 +171,7 @@ static int print_plan(const char *kind, const json_t *v, const char *running, Pl
                 k = cluster_print(cluster);
         putchar('\n');
         if (k == EXIT_DONE && !json_is_true(json_object_get(v, "refused")))
-                k = print_steps(v);
+                k = print_planned_steps(v);
         print_hazards(json_object_get(v, "hazards"));
         if (*running)
                 printf("Job %s runs: this one would %s.\n", running,
@@ -181,7 +181,7 @@ static int print_plan(const char *kind, const json_t *v, const char *running, Pl
         return k;
 }
 
-static int tell(const char *kind, const json_t *v, const char *running, PlanUse use) {
+static int show_plan(const char *kind, const json_t *v, const char *running, PlanUse use) {
         bool refused = json_is_true(json_object_get(v, "refused"));
         int k;
 
@@ -227,7 +227,7 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         r = sd_bus_get_property_string(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "RunningJob", NULL, &running);
         if (use == PLAN_REFUSAL && !json_is_true(json_object_get(v, "refused")))
                 return EXIT_DONE;
-        return tell(kind, v, r >= 0 ? running : "", use);
+        return show_plan(kind, v, r >= 0 ? running : "", use);
 }
 
 /* "plan NODE…" is of "add". */

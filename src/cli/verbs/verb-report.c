@@ -7,7 +7,7 @@
 #include "cli/journal-follow.h"
 #include "cli/report/report.h"
 
-static void on_line(void *userdata, const JournalLine *l) {
+static void collect_line(void *userdata, const JournalLine *l) {
         json_t *line = json_pack("{sI si ss ss? ss? ss? ss? ss? ss?}", "usec", (json_int_t) l->usec, "priority",
                                  l->priority, "message", l->message, "host", l->host, "node", l->node, "step", l->step,
                                  "phase", l->phase, "unit", l->unit, "what", l->what);
@@ -35,7 +35,7 @@ int verb_report(int argc, char **argv) {
                 k = client_get_job(bus, argv[1], &job);
         if (k != EXIT_DONE)
                 return k;
-        r = journal_follow_new(argv[1], 0, on_line, lines, &journal);
+        r = journal_follow_new(argv[1], 0, collect_line, lines, &journal);
         if (r >= 0)
                 journal_follow_read(journal);
         else

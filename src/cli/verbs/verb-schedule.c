@@ -59,7 +59,7 @@ static int find_window(uint64_t from, uint64_t *ret) {
         return EXIT_DONE;
 }
 
-static int ask(char **nodes) {
+static int request_schedule(char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL, *reply = NULL;
         int k, r;
@@ -131,7 +131,7 @@ int verb_schedule(int argc, char **argv) {
         if (k == EXIT_DONE && args.check)
                 k = plan_job("add", argv + 1, window, PLAN_REFUSAL);
         if (k == EXIT_DONE)
-                k = ask(argv + 1);
+                k = request_schedule(argv + 1);
         return k == EXIT_DONE ? print_dates(argv + 1, dates, (size_t) n) : k;
 }
 
@@ -215,7 +215,7 @@ static bool window_is_over(const char *until, uint64_t date) {
         return until && *until && time_of_day_after(until, date, &end) >= 0 && end <= now_real();
 }
 
-static int tell_missed(const char *node, const char *on, const char *why) {
+static int report_missed(const char *node, const char *on, const char *why) {
         log_event(EVENT_JOB_MISSED, LOG_WARNING, &(EventContext){ .node = node },
                   "The addition of etcd node %s was scheduled for '%s', and %s: nothing was begun", node, on, why);
         fprintf(stderr, "dhetcd: Nothing was begun. To add it now: dhetcd add %s\n", node);
@@ -223,7 +223,7 @@ static int tell_missed(const char *node, const char *on, const char *why) {
 }
 
 /* The timer elapses at its date, or, after the machine slept or its clock was set, later: then nothing is begun. */
-static int check_date(const json_t *schedule, const char *node) {
+static int check_schedule_date(const json_t *schedule, const char *node) {
         const char *on = json_get_string(schedule, "on");
         uint64_t date = 0, now = now_real();
         int r;
@@ -236,9 +236,9 @@ static int check_date(const json_t *schedule, const char *node) {
         if (r < 0)
                 return client_fail(r);
         if (r == 0 || date > now + USEC_PER_SEC)
-                return tell_missed(node, on, "this is more than a minute later");
+                return report_missed(node, on, "this is more than a minute later");
         if (window_is_over(json_get_string(schedule, "until"), date))
-                return tell_missed(node, on, "its window is over");
+                return report_missed(node, on, "its window is over");
         return EXIT_DONE;
 }
 
@@ -257,7 +257,7 @@ int schedules_start(sd_bus *bus, const char *node) {
         schedule = find_schedule(schedules, node);
         retry = json_is_true(json_object_get(json_object_get(schedule, "options"), "retry"));
         if (k == EXIT_DONE)
-                k = check_date(schedule, node);
+                k = check_schedule_date(schedule, node);
         if (k == EXIT_DONE)
                 k = client_new_call(bus, "AddScheduled", &call);
         if (k != EXIT_DONE)
@@ -266,7 +266,7 @@ int schedules_start(sd_bus *bus, const char *node) {
         k = sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-ENOMEM)
                                                              : client_call_string(bus, call, &job);
         if (k != EXIT_DONE) {
-                (void) tell_missed(node, json_get_string(schedule, "on"), "the job was refused");
+                (void) report_missed(node, json_get_string(schedule, "on"), "the job was refused");
                 return k;
         }
         if (!retry)

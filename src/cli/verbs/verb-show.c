@@ -30,7 +30,7 @@ static void set_span(json_t *step, const char *name, const char *from, const cha
                 (void) json_object_set_new(step, name, json_integer(ended - begun));
 }
 
-static void print_steps(const json_t *job) {
+static void print_job_steps(const json_t *job) {
         const json_t *steps = json_object_get(job, "steps"), *backup = json_object_get(job, "backup");
         const char *address;
         json_t *step, *digest;
@@ -110,7 +110,7 @@ int verb_show(int argc, char **argv) {
         print_field(NULL, "Job", argv[1]);
         printf("%14s: %s%s%s\n", "State", colour_on(1, word_colour(state, COLOUR_NONE)), state, colour_off(1));
         job_fields(v, print_field, NULL);
-        print_steps(v);
+        print_job_steps(v);
         print_changes(v, changes);
         if (args.legend)
                 printf("\nAll of its lines: journalctl DHETCD_JOB=%s\n", argv[1]);

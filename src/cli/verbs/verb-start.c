@@ -34,7 +34,7 @@ static int request_path(const char *name, const char *path) {
         return EXIT_DONE;
 }
 
-static int start(const char *kind, char **nodes) {
+static int start_job_of_kind(const char *kind, char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int k;
 
@@ -50,7 +50,7 @@ int verb_add(int argc, char **argv) {
         if (args.unit) /* the nodes of units that are started together become one job */
                 request_set("gather", json_true());
         if (!args.scheduled)
-                return start("add", argv + 1);
+                return start_job_of_kind("add", argv + 1);
         k = client_open(&bus);
         return k == EXIT_DONE ? schedules_start(bus, argv[1]) : k;
 }
@@ -63,7 +63,7 @@ static int start_installer(const char *kind, char **nodes) {
                 return EXIT_USAGE;
         }
         k = request_path("installer-dir", args.installer_dir);
-        return k == EXIT_DONE ? start(kind, nodes) : k;
+        return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
 }
 
 int verb_install(int argc, char **argv) {
@@ -85,7 +85,7 @@ int verb_rescue(int argc, char **argv) {
                 k = request_path("from-snapshot", snapshot);
         else if (snapshot)
                 request_set("from-snapshot", json_string(snapshot));
-        return k == EXIT_DONE ? start("rescue", NULL) : k;
+        return k == EXIT_DONE ? start_job_of_kind("rescue", NULL) : k;
 }
 
 /* What is removed does not come back: its plan is shown first. */
@@ -98,7 +98,7 @@ static int ask_and_start(const char *kind, const char *old, char **nodes) {
 
         if (k == EXIT_DONE)
                 k = confirm(what ?: old);
-        return k == EXIT_DONE ? start(kind, nodes) : k;
+        return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
 }
 
 int verb_remove(int argc, char **argv) {

@@ -19,7 +19,7 @@
 #include "remote/known-hosts.h"
 
 #define SCAN_SECONDS 20U
-#define LOOK_SECONDS 10U
+#define LOOKUP_SECONDS 10U
 
 typedef struct Trust {
         Config *config;
@@ -39,14 +39,14 @@ static void trust_done(Trust *t) {
 /* ---- what is there ---- */
 
 /* ssh-keygen finds hashed names and patterns too. */
-static int look_up(Trust *t, const char *file) {
+static int lookup_known_keys(Trust *t, const char *file) {
         const char *const argv[] = { "ssh-keygen", "-F", t->name, "-f", file, NULL };
         _cleanup_free_ char *output = NULL;
         int r;
 
         if (path_exists(file) <= 0)
                 return 0;
-        r = program_read(argv, LOOK_SECONDS, &output);
+        r = program_read(argv, LOOKUP_SECONDS, &output);
         return r < 0 ? r : known_keys_read(output, &t->known);
 }
 
@@ -65,10 +65,10 @@ static int scan(Trust *t) {
 static int find_out(Trust *t) {
         int r;
 
-        r = look_up(t, t->config->ssh_known_hosts_file);
+        r = lookup_known_keys(t, t->config->ssh_known_hosts_file);
         t->pinned = t->known.n;
         if (r >= 0)
-                r = look_up(t, GLOBAL_KNOWN_HOSTS);
+                r = lookup_known_keys(t, GLOBAL_KNOWN_HOSTS);
         if (r == -ENOENT) {
                 fprintf(stderr, "dhetcd: ssh-keygen is not installed; install openssh-client\n");
                 return EXIT_FAILED;
@@ -98,7 +98,7 @@ static const KnownKey *find_type(const KnownKeys *keys, const char *type, const 
         return NULL;
 }
 
-static bool is_authority(const KnownKeys *keys) {
+static bool has_authority_key(const KnownKeys *keys) {
         for (size_t i = 0; i < keys->n; i++)
                 if (keys->items[i].authority)
                         return true;
@@ -107,7 +107,7 @@ static bool is_authority(const KnownKeys *keys) {
 
 /* The known key that speaks against what the host offers: of its type and another, or revoked; NULL: none does. */
 static const KnownKey *find_conflict(const Trust *t) {
-        bool matches = t->known.n == 0 || is_authority(&t->known);
+        bool matches = t->known.n == 0 || has_authority_key(&t->known);
 
         for (size_t i = 0; i < t->known.n; i++) {
                 const KnownKey *k = t->known.items + i;
@@ -173,7 +173,7 @@ static int keep_named(Trust *t) {
         return EXIT_FAILED;
 }
 
-static int decide(Trust *t) {
+static int confirm_keys(Trust *t) {
         if (args.fingerprint)
                 return keep_named(t);
         if (!args.quiet || !args.yes) {
@@ -198,7 +198,7 @@ static int decide(Trust *t) {
 
 /* ---- the file ---- */
 
-static int read_known(const char *path, char **ret) {
+static int read_known_hosts(const char *path, char **ret) {
         int r = read_file(path, KNOWN_HOSTS_SIZE_MAX, true, ret, NULL);
 
         if (r == -ENOENT)
@@ -217,7 +217,7 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
         if (r >= 0 && (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0))
                 r = -errno;
         if (r >= 0)
-                r = read_known(path, &text);
+                r = read_known_hosts(path, &text);
         edited = r >= 0 ? edit(t, text) : NULL;
         if (r >= 0 && !edited)
                 r = -ENOMEM;
@@ -287,7 +287,7 @@ static int pin(const Trust *t) {
 
 /* ---- the verb ---- */
 
-static int trust(Trust *t) {
+static int trust_host_keys(Trust *t) {
         const KnownKey *conflict;
         int k;
 
@@ -304,7 +304,7 @@ static int trust(Trust *t) {
                         fprintf(stderr, "%s is trusted already.\n", t->address);
                 return print_trusted(t->address, &t->known, false);
         }
-        k = decide(t);
+        k = confirm_keys(t);
         return k == EXIT_DONE ? pin(t) : k;
 }
 
@@ -323,7 +323,7 @@ static int list_file(const char *path, json_t *array) {
         _cleanup_free_ char *text = NULL;
         int r;
 
-        r = read_known(path, &text);
+        r = read_known_hosts(path, &text);
         if (r >= 0)
                 r = known_keys_read(text, &keys);
         if (r < 0) {
@@ -394,5 +394,5 @@ int verb_trust(int argc, char **argv) {
         t.name = known_host_name(t.address, t.config->ssh_port);
         if (!t.name)
                 return client_fail(-ENOMEM);
-        return args.remove ? remove_trust(&t) : trust(&t);
+        return args.remove ? remove_trust(&t) : trust_host_keys(&t);
 }

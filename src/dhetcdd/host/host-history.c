@@ -34,7 +34,7 @@ static void entries_done(Entries *e) {
 
 /* ---- what is there ---- */
 
-static int note(Entries *e, const char *records, const char *job) {
+static int add_history_entry(Entries *e, const char *records, const char *job) {
         _cleanup_free_ char *dir = format("%s/%s", records, job), *last = format("%s/" SNAPSHOTS_FOLDER "/unlock", dir);
         Entry *grown = reallocarray(e->items, e->n + 1, sizeof(Entry));
         struct stat st = {};
@@ -61,7 +61,7 @@ static int list(const char *records, Entries *e, char **reterr) {
         r = fd < 0 ? -errno : list_directory(fd, SIZE_MAX, &names);
         STRV_FOREACH (name, names)
                 if (r >= 0 && job_id_is_valid(*name))
-                        r = note(e, records, *name);
+                        r = add_history_entry(e, records, *name);
         return r < 0 ? fail(reterr, r, "%s cannot be listed: %s", records, strerror(-r)) : 0;
 }
 

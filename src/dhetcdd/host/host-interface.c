@@ -11,7 +11,7 @@
 #define BY_PROCESS(name, function, flags) { #name, NULL, flags },
 static const HostMethod methods[] = { HOST_RECORD_METHODS(BY_US) HOST_PROCESS_METHODS(BY_PROCESS) };
 
-static const HostMethod *find_method(const char *name) {
+static const HostMethod *find_bus_method(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(methods); i++)
                 if (streq(methods[i].name, name))
                         return methods + i;
@@ -118,10 +118,10 @@ static int on_method(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         HostService *h = userdata;
         int r;
 
-        method = find_method(sd_bus_message_get_member(m));
+        method = find_bus_method(sd_bus_message_get_member(m));
         if (!method)
                 return 0;
-        r = polkit_check(h->polkit, m, method->flags & METHOD_LOOKS ? POLKIT_INSPECT : POLKIT_HOST_MANAGE,
+        r = polkit_check(h->polkit, m, method->flags & METHOD_INSPECTS ? POLKIT_INSPECT : POLKIT_HOST_MANAGE,
                          (const char *const[]){ "method", method->name, NULL }, on_method, h, reterr);
         if (r <= 0)
                 return r < 0 ? r : 1;

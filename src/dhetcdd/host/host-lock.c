@@ -103,7 +103,7 @@ bool host_lock_was_taken(const HostOperation *op) {
 }
 
 /* 1: the operation's own job has locked this host, and it is asked by who works on the job; 0: nobody has. */
-static int look(HostOperation *op) {
+static int check_lock_owner(HostOperation *op) {
         _cleanup_(host_lock_done) HostLock lock = {};
         int r = host_lock_read(&lock, &op->why);
 
@@ -117,7 +117,7 @@ static int look(HostOperation *op) {
 }
 
 int host_lock_check(HostOperation *op) {
-        int r = look(op);
+        int r = check_lock_owner(op);
 
         return r != 0 ? r : fail(&op->why, -ENOLCK, "job %s has not locked this host", op->job);
 }
@@ -157,7 +157,7 @@ int host_do_lock(HostOperation *op) {
         const char *coordinator = host_operation_string(op, "coordinator"),
                    *instead_of = host_operation_string(op, "instead_of");
         const json_t *plan = json_object_get(op->request, "plan");
-        bool held = false;
+        bool locked = false;
         int r;
 
         if (!op->job || !coordinator || address_check(coordinator) < 0 ||
@@ -166,8 +166,8 @@ int host_do_lock(HostOperation *op) {
                 return host_operation_refuse(op, "a lock has a job, the address of its host, and that job's plan");
         r = instead_of ? keep_other(op, instead_of) : 0;
         if (r == 0) {
-                r = look(op);
-                held = r > 0;
+                r = check_lock_owner(op);
+                locked = r > 0;
         }
         if (r == 0 && !json_is_true(json_object_get(op->request, "reopen")))
                 r = check_not_ended(op);
@@ -184,7 +184,7 @@ int host_do_lock(HostOperation *op) {
         r = host_room_keep(op->job, &op->why);
         if (r >= 0)
                 r = write_lock(op, coordinator);
-        if (r >= 0 && !held)
+        if (r >= 0 && !locked)
                 host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Locked by job %s of %s", op->job,
                                      coordinator);
         return r;
@@ -261,7 +261,7 @@ int host_do_take_lock(HostOperation *op) {
 /* ---- the end ---- */
 
 /* 1: the job whose lock this one has taken over has it again, as this one was rolled back. */
-static int give_back(HostOperation *op) {
+static int restore_former_lock(HostOperation *op) {
         _cleanup_free_ char *kept = job_path(op->job, FORMER_LOCK);
         _cleanup_json_ json_t *lock = NULL;
         int r = json_file_read(kept, &lock, &op->why);
@@ -294,20 +294,20 @@ static int remove_lock(HostOperation *op) {
  * there is no moment at which neither lock nor outcome keeps off a former host of the job, or a late call. */
 int host_do_unlock(HostOperation *op) {
         const char *how = host_operation_string(op, "outcome");
-        int r, held;
+        int r, locked;
 
         if (!op->job || (how && !streq(how, "succeeded") && !streq(how, "rolled-back")))
                 return host_operation_refuse(op, "a job ends as succeeded or rolled-back");
-        held = look(op);
-        if (held < 0 && (held != -EBUSY || host_lock_was_taken(op)))
-                return held;
+        locked = check_lock_owner(op);
+        if (locked < 0 && (locked != -EBUSY || host_lock_was_taken(op)))
+                return locked;
         op->error_name = NULL;
         r = host_room_free(op->job);
         if (r >= 0)
                 r = write_outcome(op, how);
         HOST_FAILPOINT(op, "outcome");
-        if (r >= 0 && held > 0) {
-                r = streq(how, "rolled-back") ? give_back(op) : 0;
+        if (r >= 0 && locked > 0) {
+                r = streq(how, "rolled-back") ? restore_former_lock(op) : 0;
                 if (r == 0)
                         r = remove_lock(op);
         }

@@ -40,11 +40,11 @@ static int make_digest(HostOperation *op) {
 }
 
 /* Who has only a job to name, at a terminal, needs no JSON. */
-static json_t *parse(const char *text) {
+static json_t *parse_request_json(const char *text) {
         return *text == '{' ? json_loads(text, JSON_REJECT_DUPLICATES, NULL) : json_pack("{ss}", "job", text);
 }
 
-static int read_request(HostOperation *op, sd_bus_message *m, char **reterr) {
+static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr) {
         bool needs_job = op->method->flags & (METHOD_LOCKED | METHOD_CHANGES);
         size_t size_max = streq(op->method->name, "Deliver") ? DELIVERY_SIZE_MAX : REQUEST_SIZE_MAX;
         const char *text, *verb;
@@ -56,7 +56,7 @@ static int read_request(HostOperation *op, sd_bus_message *m, char **reterr) {
 #endif
         if (r < 0)
                 return r;
-        op->request = strlen(text) <= size_max ? parse(text) : NULL;
+        op->request = strlen(text) <= size_max ? parse_request_json(text) : NULL;
         if (!json_is_object(op->request))
                 return fail(reterr, -EINVAL, "%s takes a JSON object", op->method->name);
         op->job = host_operation_string(op, "job");
@@ -82,7 +82,7 @@ static int read_request(HostOperation *op, sd_bus_message *m, char **reterr) {
 }
 
 /* Each job asks for DH_ADMIN_USER first; to find out takes a moment, and is not done again for each of its steps. */
-static int tell_admin(HostOperation *op) {
+static int attach_admin_user(HostOperation *op) {
         if ((op->method->flags & METHOD_ADMIN) && !streq(op->method->name, "AdminUser") && op->host->admin)
                 return json_object_set(op->request, "admin", op->host->admin) < 0 ? -ENOMEM : 0;
         return 0;
@@ -121,9 +121,9 @@ int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message 
         if (!op)
                 return -ENOMEM;
         *op = (HostOperation){ .host = h, .method = method, .process = { .output = -EBADF } };
-        r = read_request(op, m, reterr);
+        r = read_host_request(op, m, reterr);
         if (r >= 0)
-                r = tell_admin(op);
+                r = attach_admin_user(op);
         if (r < 0)
                 return r;
         *ret = TAKE_PTR(op);

@@ -14,7 +14,7 @@
 
 #define GRACE (90 * USEC_PER_SEC) /* the child has deadlines of its own, and must never need this */
 
-static int read_answer(HostOperation *op) {
+static int read_process_answer(HostOperation *op) {
         _cleanup_json_ json_t *result = NULL;
         int r = method_read_fd(op->process.output, &result, &op->why);
 
@@ -29,11 +29,11 @@ static int on_end(sd_event_source *s, const siginfo_t *info, void *userdata) {
         HostOperation *op = userdata;
 
         op->process.pid = 0; /* the event loop has waited for it */
-        host_operation_end(op, read_answer(op));
+        host_operation_end(op, read_process_answer(op));
         return 0;
 }
 
-static int on_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
+static int on_process_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
         HostOperation *op = userdata;
 
         (void) kill(op->process.pid, SIGKILL);
@@ -64,7 +64,7 @@ static int check_undo(HostOperation *op) {
         return r <= 0 ? r : host_operation_refuse(op, "job %s is being rolled back here", op->job);
 }
 
-static int start(HostOperation *op) {
+static int spawn_host_process(HostOperation *op) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         char *const argv[] = { (char *) program, (char *) op->method->name, NULL };
         uint64_t timeout = method_timeout(op->request) + GRACE;
@@ -81,8 +81,8 @@ static int start(HostOperation *op) {
         if (r >= 0)
                 r = sd_event_add_child(op->host->event, &p->exit, p->pid, WEXITED, on_end, op);
         if (r >= 0)
-                r = sd_event_add_time(op->host->event, &p->timer, CLOCK_BOOTTIME, now_boot() + timeout, 0, on_timeout,
-                                      op);
+                r = sd_event_add_time(op->host->event, &p->timer, CLOCK_BOOTTIME, now_boot() + timeout, 0,
+                                      on_process_timeout, op);
         return r < 0 ? fail(&op->why, r, "dhetcd-host cannot be started: %s", error_text(op->why, r)) : 0;
 }
 
@@ -94,5 +94,5 @@ int host_process_start(HostOperation *op) {
                 return r;
         if (undoes || streq(host_operation_string(op, "verb"), "stop")) /* what is at work would start it again */
                 cancel_others(op);
-        return start(op);
+        return spawn_host_process(op);
 }

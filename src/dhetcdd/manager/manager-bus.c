@@ -342,9 +342,9 @@ static int property_get_running_job(sd_bus *bus, const char *path, const char *i
 static const sd_bus_vtable manager_vtable[] = {
         SD_BUS_VTABLE_START(0),
         METHOD("StartJob", "sasa{sv}t", ARG(kind) ARG(nodes) ARG(options) ARG(flags), "s", ARG(job), method_start_job),
-        METHOD("Probe", "", , "s", ARG(json), manager_method_look),
+        METHOD("Probe", "", , "s", ARG(json), manager_method_probe),
         METHOD("Plan", "sasa{sv}t", ARG(kind) ARG(nodes) ARG(options) ARG(flags), "s", ARG(json), manager_method_plan),
-        METHOD("Examine", "", , "s", ARG(json), manager_method_look),
+        METHOD("Examine", "", , "s", ARG(json), manager_method_probe),
         METHOD("Schedule", "asa{sv}tss", ARG(nodes) ARG(options) ARG(flags) ARG(on) ARG(until), "", ,
                manager_method_schedule),
         METHOD("Unschedule", "s", ARG(node), "", , manager_method_unschedule),

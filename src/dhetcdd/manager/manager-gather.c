@@ -56,7 +56,7 @@ static void sort(char **nodes, uint32_t *ids, size_t n) {
 }
 
 /* The address in the name of a unit of ours. */
-static char *node_of(const char *unit) {
+static char *node_of_unit(const char *unit) {
         size_t n = strlen(unit), prefix = strlen(PREFIX), suffix = strlen(SUFFIX);
 
         if (n <= prefix + suffix || strncmp(unit, PREFIX, prefix) != 0 || !streq(unit + n - suffix, SUFFIX))
@@ -88,7 +88,7 @@ static bool read_units(const Manager *m, const Job *j, uint32_t *ids, char **ret
                 r = sd_bus_message_enter_container(reply, 'a', "(ssssssouso)");
         while (r >= 0 && sd_bus_message_read(reply, "(ssssssouso)", &name, &skip, &skip, &skip, &skip, &skip, &skip,
                                              &id, &type, &skip) > 0) {
-                _cleanup_free_ char *node = streq(type, "start") ? node_of(name) : NULL;
+                _cleanup_free_ char *node = streq(type, "start") ? node_of_unit(name) : NULL;
 
                 if (!node)
                         continue;
@@ -100,9 +100,9 @@ static bool read_units(const Manager *m, const Job *j, uint32_t *ids, char **ret
         return all;
 }
 
-static int arm(Manager *m, uint64_t usec);
+static int arm_gather_timer(Manager *m, uint64_t usec);
 
-static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         _cleanup_free_ char *error = NULL;
         _cleanup_strv_ char **nodes = NULL;
         uint32_t ids[JOB_NODES_MAX];
@@ -112,7 +112,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         for (size_t i = 0; i < JOB_NODES_MAX; i++)
                 ids[i] = UINT32_MAX;
         if (!j || (!read_units(m, j, ids, &error) && now_real() < j->queued_usec + GATHER_MAX_USEC &&
-                   arm(m, AGAIN_USEC) >= 0))
+                   arm_gather_timer(m, AGAIN_USEC) >= 0))
                 return 0;
         nodes = strv_length(j->nodes) > 1 ? strv_copy(j->nodes) : NULL;
         if (nodes) {
@@ -127,16 +127,16 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static int arm(Manager *m, uint64_t usec) {
+static int arm_gather_timer(Manager *m, uint64_t usec) {
         m->gather_source = sd_event_source_unref(m->gather_source);
         return sd_event_add_time(m->event, &m->gather_source, CLOCK_BOOTTIME, now_boot() + usec, 50 * USEC_PER_MSEC,
-                                 on_timer, m);
+                                 on_gather_timer, m);
 }
 
 /* ---- the beginning ---- */
 
 void manager_gather_begin(Manager *m, Job *j) {
-        j->gathers = !gathering_job(m) && arm(m, GATHER_USEC) >= 0;
+        j->gathers = !gathering_job(m) && arm_gather_timer(m, GATHER_USEC) >= 0;
 }
 
 int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr) {

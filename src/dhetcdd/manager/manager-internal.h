@@ -28,15 +28,15 @@
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
 
 typedef struct JobRun JobRun;
-typedef struct Look Look;
+typedef struct Probe Probe;
 
 struct Manager {
         sd_event *event;
         sd_bus *bus;
         char *jobs_dir;
         JobQueue queue;
-        JobRun *run; /* the job being worked on; at most one */
-        Look *looks; /* the answers somebody waits for */
+        JobRun *run;   /* the job being worked on; at most one */
+        Probe *probes; /* the answers somebody waits for */
         Polkit *polkit;
 
         sd_bus_slot *vtable_slot, *subscribe_slot;
@@ -65,7 +65,7 @@ Job *manager_running_job(const Manager *m);                  /* NULL where none 
 
 /* manager-save.c */
 void manager_set_job(Manager *m, Job *j, JobState state, const char *text);
-void manager_tell_job(Manager *m, const Job *j);             /* whoever watches */
+void manager_report_job(Manager *m, const Job *j);           /* whoever watches */
 void manager_show_job(Manager *m, Job *j, const char *text); /* what its worker does; in memory alone */
 void manager_emit_job_changed(Manager *m, const Job *j);
 
@@ -116,9 +116,9 @@ void manager_gather_begin(Manager *m, Job *j); /* j was just queued, and is not 
 int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr);
 
 /* manager-probe.c */
-int manager_method_look(sd_bus_message *message, void *userdata, sd_bus_error *error); /* Examine, too */
+int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error); /* Examine, too */
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error);
-void looks_free(Look *first);
+void probes_free(Probe *first);
 
 /* manager-takeover.c */
 int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_error *error);
@@ -134,5 +134,5 @@ JobRun *job_run_free(JobRun *t);
 /* StartTransientUnit. `verb` is of dhetcd-worker. */
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret);
 /* dhetcd-probe-ID.service, whose answer is written to `fd`. */
-#define LOOK_USEC (150 * USEC_PER_SEC) /* how long it may take; the callers wait a little longer */
-int look_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret);
+#define PROBE_USEC (150 * USEC_PER_SEC) /* how long it may take; the callers wait a little longer */
+int probe_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret);

@@ -84,7 +84,7 @@ int manager_add_job(Manager *m, Job *j, char **reterr) {
 
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id }, "Job %s: %s, requested by %s", j->id,
                   what, j->user ?: "?");
-        manager_tell_job(m, j);
+        manager_report_job(m, j);
         manager_kick(m);
         return 0;
 }

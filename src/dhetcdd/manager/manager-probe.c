@@ -11,13 +11,13 @@
 #include "bus/unit-run.h"
 #include "manager-internal.h"
 
-#define LOOKS_MAX 4U
+#define PROBES_MAX 4U
 #define ANSWER_SIZE_MAX (1024 * 1024)
 #define START_USEC (20 * USEC_PER_SEC)
 
-struct Look {
+struct Probe {
         Manager *manager; /* weak */
-        Look *next;
+        Probe *next;
         sd_bus_message *message; /* the call that waits */
         char id[JOB_ID_DIGITS + 1];
         sd_event_source *io, *timer;
@@ -27,132 +27,133 @@ struct Look {
         size_t size;
 };
 
-static Look *look_free(Look *l) {
-        if (!l)
+static Probe *probe_free(Probe *probe) {
+        if (!probe)
                 return NULL;
-        sd_event_source_unref(l->io);
-        sd_event_source_unref(l->timer);
-        sd_bus_message_unref(l->message);
-        if (l->fd >= 0)
-                close(l->fd);
-        if (l->answer)
-                (void) fclose(l->answer);
-        free(l->text);
-        free(l);
+        sd_event_source_unref(probe->io);
+        sd_event_source_unref(probe->timer);
+        sd_bus_message_unref(probe->message);
+        if (probe->fd >= 0)
+                close(probe->fd);
+        if (probe->answer)
+                (void) fclose(probe->answer);
+        free(probe->text);
+        free(probe);
         return NULL;
 }
 
-DEFINE_CLEANUP(Look *, look_free)
+DEFINE_CLEANUP(Probe *, probe_free)
 
-void looks_free(Look *first) {
+void probes_free(Probe *first) {
         while (first) {
-                Look *next = first->next;
+                Probe *next = first->next;
 
-                look_free(first);
+                probe_free(first);
                 first = next;
         }
 }
 
 /* Answers and frees it. */
-static void finish(Look *l, const char *error) {
-        Manager *m = l->manager;
+static void finish_probe(Probe *probe, const char *error) {
+        Manager *m = probe->manager;
 
         if (error)
-                (void) sd_bus_reply_method_errorf(l->message, DHETCD_ERROR_FAILED,
-                                                  "%s; see \"journalctl -u dhetcd-probe-%s\"", error, l->id);
+                (void) sd_bus_reply_method_errorf(probe->message, DHETCD_ERROR_FAILED,
+                                                  "%s; see \"journalctl -u dhetcd-probe-%s\"", error, probe->id);
         else
-                (void) sd_bus_reply_method_return(l->message, "s", l->text);
-        for (Look **p = &m->looks; *p; p = &(*p)->next)
-                if (*p == l) {
-                        *p = l->next;
+                (void) sd_bus_reply_method_return(probe->message, "s", probe->text);
+        for (Probe **p = &m->probes; *p; p = &(*p)->next)
+                if (*p == probe) {
+                        *p = probe->next;
                         break;
                 }
-        look_free(l);
+        probe_free(probe);
 }
 
-static int on_answer(sd_event_source *source, int fd, uint32_t events, void *userdata) {
+static int on_probe_answer(sd_event_source *source, int fd, uint32_t events, void *userdata) {
         char part[16384];
-        Look *l = userdata;
+        Probe *probe = userdata;
         ssize_t n = read(fd, part, sizeof(part));
         bool whole = n > 0 && part[n - 1] == '\n';
 
         if (n < 0 && (errno == EAGAIN || errno == EINTR))
                 return 0;
         if (n <= 0)
-                finish(l, "the check ended without an answer");
-        else if (fwrite(part, 1, (size_t) n - whole, l->answer) != (size_t) n - whole || fflush(l->answer) != 0)
-                finish(l, "memory ran out");
-        else if (l->size > ANSWER_SIZE_MAX)
-                finish(l, "the answer is too long");
+                finish_probe(probe, "the check ended without an answer");
+        else if (fwrite(part, 1, (size_t) n - whole, probe->answer) != (size_t) n - whole || fflush(probe->answer) != 0)
+                finish_probe(probe, "memory ran out");
+        else if (probe->size > ANSWER_SIZE_MAX)
+                finish_probe(probe, "the answer is too long");
         else if (whole)
-                finish(l, NULL);
+                finish_probe(probe, NULL);
         return 0;
 }
 
-static int on_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
-        finish(userdata, "the check took too long");
+static int on_probe_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
+        finish_probe(userdata, "the check took too long");
         return 0;
 }
 
 /* The worker has the other end of the pipe alone: its end is seen. */
-static int start(Look *l, const char *request, char **reterr) {
+static int start_probe_unit(Probe *probe, const char *request, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         _cleanup_close_ int write_end = -EBADF;
         int fds[2], r;
 
         if (pipe2(fds, O_CLOEXEC) < 0)
                 return -errno;
-        l->fd = fds[0];
+        probe->fd = fds[0];
         write_end = fds[1]; /* the message has its own copy of it */
-        if (fcntl(l->fd, F_SETFL, O_NONBLOCK) < 0)
+        if (fcntl(probe->fd, F_SETFL, O_NONBLOCK) < 0)
                 return -errno;
-        r = sd_event_add_io(l->manager->event, &l->io, l->fd, EPOLLIN, on_answer, l);
+        r = sd_event_add_io(probe->manager->event, &probe->io, probe->fd, EPOLLIN, on_probe_answer, probe);
         if (r >= 0)
-                r = sd_event_add_time(l->manager->event, &l->timer, CLOCK_BOOTTIME, now_boot() + LOOK_USEC, 0,
-                                      on_timeout, l);
+                r = sd_event_add_time(probe->manager->event, &probe->timer, CLOCK_BOOTTIME, now_boot() + PROBE_USEC, 0,
+                                      on_probe_timeout, probe);
         if (r >= 0)
-                r = look_unit_message(l->manager->bus, l->id, request, write_end, &call);
-        return r < 0 ? r : unit_call(l->manager->bus, call, "the check could not be started", START_USEC, NULL, reterr);
+                r = probe_unit_message(probe->manager->bus, probe->id, request, write_end, &call);
+        return r < 0 ? r
+                     : unit_call(probe->manager->bus, call, "the check could not be started", START_USEC, NULL, reterr);
 }
 
-static int begin(Manager *m, sd_bus_message *message, const json_t *request, sd_bus_error *error) {
+static int begin_probe(Manager *m, sd_bus_message *message, const json_t *request, sd_bus_error *error) {
         _cleanup_free_ char *text = json_to_text(request, JSON_COMPACT), *why = NULL;
-        _cleanup_(look_freep) Look *l = calloc(1, sizeof(Look));
+        _cleanup_(probe_freep) Probe *probe = calloc(1, sizeof(Probe));
         size_t n = 0;
         int r;
 
-        for (const Look *other = m->looks; other; other = other->next)
+        for (const Probe *other = m->probes; other; other = other->next)
                 n++;
-        if (n >= LOOKS_MAX)
+        if (n >= PROBES_MAX)
                 return sd_bus_error_set(error, DHETCD_ERROR_BUSY,
                                         "Others are examining the cluster right now; try again");
-        if (!l)
+        if (!probe)
                 return -ENOMEM;
-        *l = (Look){ .manager = m, .message = sd_bus_message_ref(message), .fd = -EBADF };
-        l->answer = open_memstream(&l->text, &l->size);
-        if (!l->answer || !text)
+        *probe = (Probe){ .manager = m, .message = sd_bus_message_ref(message), .fd = -EBADF };
+        probe->answer = open_memstream(&probe->text, &probe->size);
+        if (!probe->answer || !text)
                 return -ENOMEM;
-        r = job_random_id(l->id);
+        r = job_random_id(probe->id);
         if (r >= 0)
-                r = start(l, text, &why);
+                r = start_probe_unit(probe, text, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
-        l->next = m->looks;
-        m->looks = TAKE_PTR(l);
+        probe->next = m->probes;
+        m->probes = TAKE_PTR(probe);
         return 1;
 }
 
 /* Look and Examine. */
-int manager_method_look(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_json_ json_t *request =
                 json_pack("{sb}", "doctor", streq(sd_bus_message_get_member(message), "Examine"));
         Manager *m = userdata;
         int r;
 
-        r = polkit_check(m->polkit, message, POLKIT_INSPECT, NULL, manager_method_look, m, error);
+        r = polkit_check(m->polkit, message, POLKIT_INSPECT, NULL, manager_method_probe, m, error);
         if (r <= 0)
                 return r < 0 ? r : 1;
-        return request ? begin(m, message, request, error) : -ENOMEM;
+        return request ? begin_probe(m, message, request, error) : -ENOMEM;
 }
 
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -179,5 +180,5 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
                             "options", q.options);
         if (r < 0)
                 return r;
-        return request ? begin(m, message, request, error) : -ENOMEM;
+        return request ? begin_probe(m, message, request, error) : -ENOMEM;
 }

@@ -132,14 +132,14 @@ static const RequestOption known_options[] = {
         { "from-snapshot", 's', 1U << JOB_RESCUE },
 };
 
-static const RequestOption *find_option(JobKind kind, const char *name) {
+static const RequestOption *find_request_option(JobKind kind, const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(known_options); i++)
                 if (streq(known_options[i].name, name) && known_options[i].kinds & 1U << kind)
                         return known_options + i;
         return NULL;
 }
 
-static int read_value(sd_bus_message *message, const RequestOption *o, json_t **ret, char **reterr) {
+static int read_option_value(sd_bus_message *message, const RequestOption *o, json_t **ret, char **reterr) {
         const char *text;
         uint64_t usec;
         int r, b;
@@ -187,7 +187,7 @@ static int read_option(sd_bus_message *message, JobKind kind, json_t *options, c
         r = sd_bus_message_read_basic(message, 's', &name);
         if (r < 0)
                 return r;
-        o = find_option(kind, name);
+        o = find_request_option(kind, name);
         if (!o)
                 return fail(reterr, -EINVAL, "Option '%s' is not known to dhetcd " DHETCD_VERSION, SHORT(name));
         r = sd_bus_message_peek_type(message, NULL, &type);
@@ -199,7 +199,7 @@ static int read_option(sd_bus_message *message, JobKind kind, json_t *options, c
 
         r = sd_bus_message_enter_container(message, 'v', type);
         if (r >= 0)
-                r = read_value(message, o, &value, reterr);
+                r = read_option_value(message, o, &value, reterr);
         if (r < 0)
                 return r;
         if (!value || json_object_set_new(options, name, value) < 0)
@@ -279,7 +279,7 @@ int job_request_window(json_t *options, char **reterr) {
                        : 0;
 }
 
-static int read_request(sd_bus_message *message, const Config *config, JobRequest *q, char **reterr) {
+static int parse_job_request(sd_bus_message *message, const Config *config, JobRequest *q, char **reterr) {
         uint64_t flags;
         int r;
 
@@ -311,7 +311,7 @@ int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_
         if (r == -EINVAL)
                 (void) fail_prefix(&text, r, "The configuration is wrong, fix it and try again");
         if (r >= 0)
-                r = read_request(message, config, ret, &text);
+                r = parse_job_request(message, config, ret, &text);
         return r < 0 ? manager_set_error(error, r, text) : 0;
 }
 

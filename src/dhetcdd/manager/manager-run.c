@@ -33,8 +33,8 @@ struct JobRun {
         sd_event_source *timer;
 };
 
-static void start(JobRun *t);
-static void decide(JobRun *t);
+static void start_job_unit(JobRun *t);
+static void decide_from_log(JobRun *t);
 
 JobRun *job_run_free(JobRun *t) {
         if (!t)
@@ -60,7 +60,7 @@ static void remove_unfinished_of(const JobRun *t) {
 }
 
 /* Frees `t`: the job is over, as far as this daemon can take it. */
-static void finish(JobRun *t, TxnState state, const char *reason) {
+static void finish_run(JobRun *t, TxnState state, const char *reason) {
         _cleanup_free_ char *copy = copy_or_null(reason);
         JobRunEnded *ended = t->ended;
         Manager *m = t->manager;
@@ -72,31 +72,31 @@ static void finish(JobRun *t, TxnState state, const char *reason) {
 }
 
 /* Of systemd; a failure to let it forget the unit means that it has already done so. */
-static void call_on_unit(const JobRun *t, const char *method) {
+static void call_on_job_unit(const JobRun *t, const char *method) {
         (void) sd_bus_call_method_async(t->manager->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method,
                                         NULL, NULL, "s", t->unit);
 }
 
 /* ---- checking ---- */
 
-static void look(JobRun *t);
+static void check_job_unit(JobRun *t);
 
-static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_run_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         JobRun *t = userdata;
 
         if (t->starting)
-                start(t);
+                start_job_unit(t);
         else
-                look(t);
+                check_job_unit(t);
         return 0;
 }
 
-static void arm(JobRun *t, uint64_t delay) {
+static void arm_run_timer(JobRun *t, uint64_t delay) {
         int r;
 
         t->timer = sd_event_source_unref(t->timer);
-        r = sd_event_add_time(t->manager->event, &t->timer, CLOCK_BOOTTIME, now_boot() + delay, delay / 4 + 1, on_timer,
-                              t);
+        r = sd_event_add_time(t->manager->event, &t->timer, CLOCK_BOOTTIME, now_boot() + delay, delay / 4 + 1,
+                              on_run_timer, t);
         if (r < 0)
                 log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = t->job->id, .unit = t->unit, .error = r },
                           "No timer for %s: only its signals will be heeded", t->unit);
@@ -106,44 +106,44 @@ static int on_properties_changed(sd_bus_message *signal, void *userdata, sd_bus_
         JobRun *t = userdata;
 
         if (!t->starting)
-                arm(t, 0); /* several signals cause one check */
+                arm_run_timer(t, 0); /* several signals cause one check */
         return 0;
 }
 
-static void look(JobRun *t) {
+static void check_job_unit(JobRun *t) {
         _cleanup_(unit_state_done) UnitState state = {};
 
         if (unit_read_state(t->manager->bus, t->unit, &state, NULL) < 0)
-                return arm(t, POLL_USEC);
+                return arm_run_timer(t, POLL_USEC);
         /* A queued start job waits for what the unit is ordered after: not gone, but not there yet. */
         if (state.job == 0 && !unit_has_processes(&state)) {
                 if (t->alive)
-                        call_on_unit(t, "UnrefUnit");
+                        call_on_job_unit(t, "UnrefUnit");
                 t->alive = false;
-                return decide(t);
+                return decide_from_log(t);
         }
         if (!t->alive) { /* of an earlier daemon, whose reference went with its connection */
-                call_on_unit(t, "RefUnit");
+                call_on_job_unit(t, "RefUnit");
                 t->alive = true;
                 if (t->job->cancel)
                         job_run_cancel(t);
         }
         if (*state.status_text)
                 manager_show_job(t->manager, t->job, state.status_text);
-        arm(t, POLL_USEC);
+        arm_run_timer(t, POLL_USEC);
 }
 
 /* ---- what comes next ---- */
 
-static void begin(JobRun *t, const char *verb) {
+static void begin_attempt(JobRun *t, const char *verb) {
         t->verb = verb;
         t->job->attempts++;
         t->exists_retries = 0;
-        start(t);
+        start_job_unit(t);
 }
 
 /* There is no unit (any more): the log says what to do. */
-static void decide(JobRun *t) {
+static void decide_from_log(JobRun *t) {
         _cleanup_free_ char *reason = NULL, *error = NULL;
         TxnState state = TXN_EMPTY;
         Job *j = t->job;
@@ -153,15 +153,15 @@ static void decide(JobRun *t) {
                 return;
         r = job_log_state(j, t->manager->jobs_dir, &state, &reason, &error);
         if (r < 0)
-                return finish(t, TXN_STUCK, error_text(error, r));
+                return finish_run(t, TXN_STUCK, error_text(error, r));
 
         /* One that is stuck is retried below, and goes on backwards from its log. */
         if (j->revert && j->attempts == 0 && state != TXN_ROLLED_BACK && state != TXN_STUCK)
-                return begin(t, "revert");
+                return begin_attempt(t, "revert");
         switch (state) {
         case TXN_EMPTY:
                 if (j->attempts == 0 && !j->cancel)
-                        return begin(t, "run");
+                        return begin_attempt(t, "run");
                 if (!t->error)
                         (void) fail(&t->error, -EIO, "see \"journalctl -u %s\"", t->unit);
                 break;
@@ -169,21 +169,21 @@ static void decide(JobRun *t) {
         case TXN_UNDOING:
         case TXN_FORWARD:
                 if (j->attempts < JOB_ATTEMPTS_MAX)
-                        return begin(t, "recover");
+                        return begin_attempt(t, "recover");
                 break;
         case TXN_STUCK:
                 if (j->recover) {
                         j->recover = false;
-                        return begin(t, "retry");
+                        return begin_attempt(t, "retry");
                 }
                 break;
         default:
                 break;
         }
-        finish(t, state, reason ?: t->error);
+        finish_run(t, state, reason ?: t->error);
 }
 
-static void start(JobRun *t) {
+static void start_job_unit(JobRun *t) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
         _cleanup_free_ char *why = NULL;
         int r = job_unit_message(t->manager->bus, t->job, t->verb, &message);
@@ -193,21 +193,22 @@ static void start(JobRun *t) {
         t->starting = r == -EEXIST && t->exists_retries++ < EXISTS_RETRIES_MAX;
         if (t->starting) {
                 /* PID 1 has not released the previous unit; a failed one that nobody collects must be reset. */
-                call_on_unit(t, "UnrefUnit");
-                call_on_unit(t, "ResetFailedUnit");
-                return arm(t, EXISTS_RETRY_USEC);
+                call_on_job_unit(t, "UnrefUnit");
+                call_on_job_unit(t, "ResetFailedUnit");
+                return arm_run_timer(t, EXISTS_RETRY_USEC);
         }
-        if (r < 0 && r != -ETIMEDOUT) { /* systemd answers in order: where it is late, look() finds what it did */
+        if (r < 0 &&
+            r != -ETIMEDOUT) { /* systemd answers in order: where it is late, check_job_unit() finds what it did */
                 (void) fail(&t->error, r, "%s could not be started: %s", t->unit, error_text(why, r));
-                return decide(t);
+                return decide_from_log(t);
         }
         t->alive = true;
         if (t->job->cancel) /* it may have come between two tries to start it */
                 job_run_cancel(t);
-        arm(t, 0);
+        arm_run_timer(t, 0);
 }
 
-static int match(JobRun *t) {
+static int watch_job_unit(JobRun *t) {
         _cleanup_free_ char *path = NULL;
         int r;
 
@@ -228,12 +229,12 @@ int job_run_begin(Manager *m, Job *j, JobRunEnded *ended) {
         *t = (JobRun){ .manager = m, .job = j, .ended = ended, .unit = job_unit_name(j) };
         if (!t->unit)
                 return -ENOMEM;
-        r = match(t); /* before anything is asked: no change can be missed */
+        r = watch_job_unit(t); /* before anything is asked: no change can be missed */
         if (r < 0)
                 return r;
 
         m->run = TAKE_PTR(t);
-        arm(m->run, 0);
+        arm_run_timer(m->run, 0);
         return 0;
 }
 
@@ -251,7 +252,7 @@ void job_run_cancel(JobRun *t) {
             (state == TXN_UNDOING || (state == TXN_FORWARD && t->job->kind != JOB_GROW) || state >= TXN_SUCCEEDED))
                 return;
         if (!t->alive)
-                return; /* decide() heeds it */
+                return; /* decide_from_log() heeds it */
         if (streq(t->verb, "recover") || streq(t->verb, "retry") || t->job->revert)
                 return;
         (void) sd_bus_call_method_async(t->manager->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,

@@ -21,7 +21,7 @@ static void emit_running_job(Manager *m) {
 }
 
 /* For a collector of metrics: it is no reason to fail. */
-static void tell_collector(const Manager *m) {
+static void update_metrics(const Manager *m) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *error = NULL;
         int r;
@@ -37,7 +37,7 @@ static void tell_collector(const Manager *m) {
 static int on_again(sd_event_source *source, uint64_t usec, void *userdata);
 
 /* A failure is logged once, however often it repeats. */
-static void save(Manager *m, Job *j) {
+static void save_job(Manager *m, Job *j) {
         _cleanup_free_ char *error = NULL;
         int r = job_save(j, m->jobs_dir, &error);
 
@@ -57,7 +57,7 @@ static int on_again(sd_event_source *source, uint64_t usec, void *userdata) {
         m->save_source = sd_event_source_unref(m->save_source);
         for (size_t i = 0; i < m->queue.n; i++)
                 if (m->queue.jobs[i]->unsaved)
-                        save(m, m->queue.jobs[i]);
+                        save_job(m, m->queue.jobs[i]);
         return 0;
 }
 
@@ -68,8 +68,8 @@ void manager_set_job(Manager *m, Job *j, JobState state, const char *text) {
                 return;
         j->state = state;
         (void) (job_set_text(j, text) < 0);
-        save(m, j);
-        manager_tell_job(m, j);
+        save_job(m, j);
+        manager_report_job(m, j);
         if (moved)
                 emit_running_job(m);
 }
@@ -80,7 +80,7 @@ void manager_show_job(Manager *m, Job *j, const char *text) {
         manager_emit_job_changed(m, j);
 }
 
-void manager_tell_job(Manager *m, const Job *j) {
+void manager_report_job(Manager *m, const Job *j) {
         manager_emit_job_changed(m, j);
-        tell_collector(m);
+        update_metrics(m);
 }

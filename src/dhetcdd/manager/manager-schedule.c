@@ -15,7 +15,7 @@
 /* ---- what there is ---- */
 
 /* The schedule that names this node, or NULL. */
-static json_t *find_schedule(const char *node) {
+static json_t *load_schedule(const char *node) {
         _cleanup_json_ json_t *all = add_timers_read(ADD_TIMERS_DIR);
         json_t *v;
         size_t i;
@@ -84,8 +84,8 @@ static int set_timer(const Manager *m, sd_bus_message *message, const char *node
         return 1;
 }
 
-static int read_schedule(sd_bus_message *message, JobRequest *q, const char **on, const char **until,
-                         sd_bus_error *error) {
+static int read_schedule_request(sd_bus_message *message, JobRequest *q, const char **on, const char **until,
+                                 sd_bus_error *error) {
         uint64_t end;
         int r;
 
@@ -117,7 +117,7 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
         uid_t uid;
         int r;
 
-        r = read_schedule(message, &q, &on, &until, error);
+        r = read_schedule_request(message, &q, &on, &until, error);
         if (r < 0)
                 return r;
         r = manager_ask(m, message, POLKIT_SCHEDULE, q.nodes, (const char *const[]){ "on", on, NULL },
@@ -159,7 +159,7 @@ static int read_node(sd_bus_message *message, json_t **ret, char ***ret_nodes, s
                 r = sd_bus_message_read_basic(message, 's', &node);
         if (r < 0)
                 return r;
-        *ret = find_schedule(node);
+        *ret = load_schedule(node);
         if (!*ret)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "%s is not scheduled; see \"dhetcd schedule\"",
                                          SHORT(node));

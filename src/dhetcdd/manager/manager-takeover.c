@@ -27,7 +27,7 @@ static void takeover_done(Takeover *t) {
 /* ---- what this host knows ---- */
 
 /* -ENOENT: nothing is known of the job. */
-static int read_plan(const char *job, json_t **ret, char **reterr) {
+static int read_host_plan(const char *job, json_t **ret, char **reterr) {
         _cleanup_free_ char *path = host_plan_path(job);
         _cleanup_json_ json_t *plan = NULL;
         int r = json_file_read(path, &plan, reterr);
@@ -46,12 +46,12 @@ static int read_plan(const char *job, json_t **ret, char **reterr) {
         return 0;
 }
 
-/* As read_plan(). -EINVAL: it needs no end here. */
-static int look_for(const char *job, Takeover *ret, char **reterr) {
+/* As read_host_plan(). -EINVAL: it needs no end here. */
+static int load_takeover(const char *job, Takeover *ret, char **reterr) {
         _cleanup_(host_lock_done) HostLock lock = {};
         int r;
 
-        r = read_plan(job, &ret->plan, reterr);
+        r = read_host_plan(job, &ret->plan, reterr);
         if (r >= 0)
                 r = host_lock_read(&lock, reterr);
         if (r < 0)
@@ -102,7 +102,7 @@ static int write_log(const char *dir, const char *from) {
 }
 
 /* job.json comes last: what a crash leaves before it is no job, and goes with the next try. */
-static int write_job(const Manager *m, const Job *j, const Takeover *t, char **reterr) {
+static int write_adopted_job(const Manager *m, const Job *j, const Takeover *t, char **reterr) {
         _cleanup_free_ char *dir = job_dir(j, m->jobs_dir), *plan = NULL;
         int r;
 
@@ -120,20 +120,20 @@ static int write_job(const Manager *m, const Job *j, const Takeover *t, char **r
                      : job_save(j, m->jobs_dir, reterr);
 }
 
-static int begin(Manager *m, const char *id, char **reterr) {
+static int begin_takeover(Manager *m, const char *id, char **reterr) {
         _cleanup_(takeover_done) Takeover t = {};
         Job *known = job_queue_find(&m->queue, id);
         _cleanup_(job_freep) Job *j = NULL;
         int r;
 
-        r = look_for(id, &t, reterr);
+        r = load_takeover(id, &t, reterr);
         if (r >= 0)
                 r = make_job(id, &t, &j, reterr);
         if (r < 0)
                 return r;
         if (known) /* a takeover that was refused */
                 job_queue_remove(&m->queue, known);
-        r = write_job(m, j, &t, reterr);
+        r = write_adopted_job(m, j, &t, reterr);
         if (r >= 0)
                 r = job_queue_add(&m->queue, j);
         if (r < 0) { /* else the next start of dhetcdd would run it */
@@ -151,7 +151,7 @@ static int begin(Manager *m, const char *id, char **reterr) {
 /* ---- the method ---- */
 
 /* 1: to be begun. 0: it was begun already. */
-static int look_at_known(Manager *m, Job *j, char **reterr) {
+static int resume_known_job(Manager *m, Job *j, char **reterr) {
         if (!j->taken_over_from)
                 return fail(reterr, -EINVAL, "Job %s is this host's own; run: dhetcd recover %s", j->id, j->id);
         if (j->state == JOB_REFUSED)
@@ -164,9 +164,9 @@ static int look_at_known(Manager *m, Job *j, char **reterr) {
         return 0;
 }
 
-static int take_over(Manager *m, const char *id, char **reterr) {
+static int request_takeover(Manager *m, const char *id, char **reterr) {
         Job *known = job_queue_find(&m->queue, id), *running = manager_running_job(m);
-        int r = known ? look_at_known(m, known, reterr) : 1;
+        int r = known ? resume_known_job(m, known, reterr) : 1;
 
         if (r <= 0)
                 return r;
@@ -174,7 +174,7 @@ static int take_over(Manager *m, const char *id, char **reterr) {
         if (running)
                 return fail(reterr, -EBUSY, "Job %s runs on this host; cancel it first: dhetcd cancel %s", running->id,
                             running->id);
-        return begin(m, id, reterr);
+        return begin_takeover(m, id, reterr);
 }
 
 int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -195,7 +195,7 @@ int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_err
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not the name of a job", SHORT(id));
         known = job_queue_find(&m->queue, id);
         if (!known) {
-                r = read_plan(id, &plan, &text);
+                r = read_host_plan(id, &plan, &text);
                 if (r >= 0)
                         r = job_nodes_from_json(json_object_get(json_object_get(plan, "job"), "nodes"), &nodes);
                 if (r < 0)
@@ -206,6 +206,6 @@ int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_err
         if (r != 0)
                 return r;
 
-        r = take_over(m, id, &text);
+        r = request_takeover(m, id, &text);
         return r < 0 ? manager_set_error(error, r, error_text(text, r)) : sd_bus_reply_method_return(message, NULL);
 }

@@ -77,7 +77,7 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
         return unit_properties_close(&p, ret);
 }
 
-int look_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret) {
+int probe_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret) {
         UnitProperties p;
         int r;
 
@@ -87,7 +87,7 @@ int look_unit_message(sd_bus *bus, const char *id, const char *request, int fd, 
         unit_property(&p, "Type", "s", "exec");
         unit_property(&p, "ExecStart", "a(sasb)", 1, worker, 3, worker, "probe", request, 0);
         unit_property(&p, "StandardOutputFileDescriptor", "h", fd);
-        unit_property(&p, "RuntimeMaxUSec", "t", LOOK_USEC);
+        unit_property(&p, "RuntimeMaxUSec", "t", PROBE_USEC);
         unit_property_writable(&p, NULL);
         return unit_properties_close(&p, ret);
 }

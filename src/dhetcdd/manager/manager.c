@@ -76,7 +76,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
 }
 
 /* Reports to each queued job what it waits for; logs an event only when that has changed. */
-static void tell_waiting(Manager *m) {
+static void report_waiting(Manager *m) {
         const Job *ahead = manager_running_job(m);
 
         for (size_t i = 0; ahead && i < m->queue.n; i++) {
@@ -186,7 +186,7 @@ static void dispatch(Manager *m) {
         while (!m->run && manager_has_bus(m) && (j = job_queue_next(&m->queue)) &&
                !(j->gathers && j->state == JOB_QUEUED))
                 advance(m, j);
-        tell_waiting(m);
+        report_waiting(m);
         prune(m);
 }
 
@@ -277,7 +277,7 @@ Manager *manager_free(Manager *m) {
         if (!m)
                 return NULL;
         m->run = job_run_free(m->run);
-        looks_free(m->looks);
+        probes_free(m->probes);
         sd_bus_slot_unref(m->vtable_slot);
         sd_bus_slot_unref(m->subscribe_slot);
         sd_event_source_unref(m->dispatch_source);

@@ -56,7 +56,7 @@ void admin_user_done(AdminUser *a) {
 }
 
 /* 1: the caller was told before; 0: it was not, or there was no user etcd then. */
-static int read_known(const json_t *known, AdminUser *ret) {
+static int read_known_admin(const json_t *known, AdminUser *ret) {
         json_int_t uid = json_get_integer(known, "uid", -1), gid = json_get_integer(known, "gid", -1),
                    etcd_uid = json_get_integer(known, "etcd_uid", -1);
         const char *name = json_get_string(known, "user");
@@ -78,7 +78,7 @@ int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **ret
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = read_known(known, ret);
+        r = read_known_admin(known, ret);
         if (r != 0)
                 return r < 0 ? r : 0;
         if (path_exists(DH_USERS_FILE) <= 0)

@@ -217,7 +217,7 @@ typedef struct Content {
         char *link; /* the last one that was found */
 } Content;
 
-static int add_entry(int fd, const char *path, const struct stat *st, void *userdata) {
+static int add_data_entry(int fd, const char *path, const struct stat *st, void *userdata) {
         Content *c = userdata;
 
         c->bytes += S_ISREG(st->st_mode) ? (uint64_t) st->st_blocks * 512 : 0;
@@ -237,7 +237,7 @@ static void add_data_directory(json_t *facts, const ConfigYaml *c) {
         if (data_path_find_configured(path ?: DH_ETCD_DATA_PARENT "/ID", &real, &refused) >= 0)
                 (void) (data_path_check_writable(real, &refused) < 0);
         if (path && data_directory_state(path, &state, NULL) >= 0 && untrusted_path_resolve(path, &data, NULL) >= 0)
-                (void) (data_owner_each(data, add_entry, &content, NULL) < 0); /* then what was found so far */
+                (void) (data_owner_each(data, add_data_entry, &content, NULL) < 0); /* then what was found so far */
         FACT(facts, data_directory.path, string_or_null(path));
         FACT(facts, data_directory.refused, string_or_null(refused));
         FACT(facts, data_directory.state, json_string(data_directory_state_to_string(state)));

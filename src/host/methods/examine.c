@@ -48,9 +48,10 @@ static json_t *open_jobs(void) {
 
         while (d && (e = readdir(d)) && json_array_size(list) < JOBS_MAX) {
                 _cleanup_free_ char *open = format("%s/%s/open", DHETCD_JOBS_DIR, e->d_name),
-                                    *away = format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, e->d_name);
+                                    *lost_hosts = format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, e->d_name);
 
-                if (job_id_is_valid(e->d_name) && open && away && (path_exists(open) > 0 || path_exists(away) > 0))
+                if (job_id_is_valid(e->d_name) && open && lost_hosts &&
+                    (path_exists(open) > 0 || path_exists(lost_hosts) > 0))
                         (void) json_array_append_new(list, job_facts(e->d_name));
         }
         return list;

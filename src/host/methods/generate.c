@@ -18,7 +18,7 @@
 
 #define SERVERS_MAX 64U
 
-static int generate(const Call *c, const Stage *stage, char **reterr) {
+static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
         const json_t *servers = json_object_get(c->request, "servers");
         const char *argv[SERVERS_MAX + 8] = { DH_CONFIG_GENERATOR, "--self-signed", "--servers" };
         size_t n = 3;
@@ -58,7 +58,7 @@ static int find_authorities(const Stage *stage, char **ret) {
 }
 
 /* The members are to trust what the generator has made, not what the owner of the vendor's files has put in its way. */
-static int check_authorities(const char *before, const char *trusted, const char *package, char **reterr) {
+static int check_package_authorities(const char *before, const char *trusted, const char *package, char **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
         _cleanup_free_ char *other = NULL, *made = NULL;
         int r = package_inspect(package, &info, reterr);
@@ -99,14 +99,14 @@ static int make_package(const Call *c, const Stage *stage, char **reterr) {
         int r = find_authorities(stage, &before);
 
         if (r >= 0)
-                r = generate(c, stage, reterr);
+                r = generate_in_stage(c, stage, reterr);
         if (r < 0)
                 return r;
         r = stage_path_below(stage, DH_SYSCONFIG_DIR, DH_PACKAGE, &package, &why);
         if (r >= 0)
                 r = stage_path(stage, DH_CLIENT_DIR, &clients, &why);
         if (r >= 0)
-                r = check_authorities(before, trusted, package, &why);
+                r = check_package_authorities(before, trusted, package, &why);
         if (r >= 0)
                 r = package_merge(package, clients, trusted, &why);
         if (r < 0)

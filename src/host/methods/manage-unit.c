@@ -33,7 +33,7 @@ static const Verb verbs[] = {
         { "disable", "disabled", NULL, false },
 };
 
-static const Verb *find_verb(const char *name) {
+static const Verb *find_unit_verb(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
                 if (streq(verbs[i].name, name))
                         return verbs + i;
@@ -95,7 +95,7 @@ static int do_verb(const Call *c, const Verb *v, uint64_t timeout, char **reterr
 }
 
 int manage_unit(const Call *c, const char *verb, uint64_t timeout, char **reterr) {
-        const Verb *v = find_verb(verb);
+        const Verb *v = find_unit_verb(verb);
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_free_ char *why = NULL;
         uint64_t begun = now_real();

@@ -56,7 +56,7 @@ static int give(int fd, uid_t uid, gid_t gid) {
         return file >= 0 && fsync(file) < 0 ? -errno : 0;
 }
 
-static int change(int fd, const char *path, const struct stat *st, void *userdata) {
+static int change_owner(int fd, const char *path, const struct stat *st, void *userdata) {
         const Owners *o = userdata;
         const json_t *before = json_object_get(o->entries, path);
 
@@ -117,7 +117,7 @@ int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         if (r >= 0)
                 CALL_FAILPOINT(c, "given");
         if (r >= 0)
-                r = data_owner_each(p.path, change, &o, reterr);
+                r = data_owner_each(p.path, change_owner, &o, reterr);
         if (r >= 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%s belongs to etcd again", p.path);
         return r;
@@ -128,7 +128,7 @@ int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
 static int restore(const Call *c, const char *step, const json_t *note, char **reterr) {
         Owners o = { .call = c, .entries = json_object_get(note, "owners"), .back = true };
         const json_t *ids = json_object_get(note, "parent_owner");
-        int r = data_owner_each(json_get_string(note, "path") ?: "", change, &o, reterr);
+        int r = data_owner_each(json_get_string(note, "path") ?: "", change_owner, &o, reterr);
 
         if (r >= 0)
                 r = give_parent(json_get_string(note, "parent") ?: "",

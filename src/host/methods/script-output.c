@@ -19,7 +19,7 @@
 #define LATE_LINES_NONE 30U   /* so many without any: it wrote nothing, or journald is far behind */
 
 /* The journal may get the last lines after systemd has seen the end of the script. */
-static int read_lines(const char *unit, char ***ret, size_t *ret_earlier, char **reterr) {
+static int read_script_lines(const char *unit, char ***ret, size_t *ret_earlier, char **reterr) {
         unsigned quiet = 0;
         size_t total = 0;
 
@@ -57,7 +57,7 @@ int script_output_run(const Call *c, json_t **ret, char **reterr) {
         r = method_files(c->job, c->step, method, &files);
         if (r >= 0 &&
             path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
-                r = read_lines(unit, &lines, &earlier, reterr);
+                r = read_script_lines(unit, &lines, &earlier, reterr);
         if (r < 0)
                 return r;
         if (earlier > 0)

@@ -16,7 +16,7 @@
 #define UNIT_TIMEOUT (30 * USEC_PER_SEC)
 #define TRY "try: systemd-analyze calendar '%s'"
 
-static int check_date(const Call *c, const char *timer, const char *on, char **reterr) {
+static int check_timer_date(const Call *c, const char *timer, const char *on, char **reterr) {
         _cleanup_free_ char *path = NULL;
         uint64_t next = 0;
         int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", timer, &path);
@@ -44,10 +44,10 @@ static int set(const Call *c, const char *node, const char *timer, const json_t 
         if (r < 0)
                 return fail(reterr, -EINVAL, "%s could not be started (%s); is '%s' a date? " TRY, timer,
                             error_text(why, r), on, on);
-        return check_date(c, timer, on, reterr);
+        return check_timer_date(c, timer, on, reterr);
 }
 
-static int take_away(const Call *c, const char *node, const char *timer, char **reterr) {
+static int remove_timer(const Call *c, const char *node, const char *timer, char **reterr) {
         int r;
 
         /* One that could not be stopped has no date after the reload. */
@@ -72,7 +72,7 @@ static int check_others(const json_t *nodes, char **reterr) {
         return all ? 0 : -ENOMEM;
 }
 
-static void tell(const char *node, const char *timer, const json_t *schedule) {
+static void log_schedule(const char *node, const char *timer, const json_t *schedule) {
         EventContext context = { .node = node, .unit = timer };
         const char *until = json_get_string(schedule, "until");
         _cleanup_free_ char *user = user_name((uid_t) json_get_integer(schedule, "uid", 0)),
@@ -105,10 +105,10 @@ int set_timer_run(const Call *c, json_t **ret, char **reterr) {
         r = schedule ? check_others(json_object_get(schedule, "nodes"), reterr) : 0;
         if (r < 0)
                 return r;
-        r = schedule ? set(c, node, timer, schedule, reterr) : take_away(c, node, timer, reterr);
+        r = schedule ? set(c, node, timer, schedule, reterr) : remove_timer(c, node, timer, reterr);
         if (r >= 0)
-                tell(node, timer, schedule);
+                log_schedule(node, timer, schedule);
         else if (schedule)
-                (void) (take_away(c, node, timer, NULL) < 0);
+                (void) (remove_timer(c, node, timer, NULL) < 0);
         return r;
 }

@@ -17,8 +17,8 @@
 #include "txn/snapshot.h"
 #include "vendor/yaml/config-yaml.h"
 
-#define SETTLE_TIMEOUT (20 * USEC_PER_SEC)
-#define SETTLE_PAUSE_NSEC 200000000
+#define STABLE_TIMEOUT (20 * USEC_PER_SEC)
+#define STABLE_POLL_NSEC 200000000
 
 /* What counts is whether it runs: a failed unit runs as little as a stopped one. */
 static const char *run_state(const UnitState *unit) {
@@ -29,8 +29,8 @@ static const char *run_state(const UnitState *unit) {
 
 /* An undo stops what did not run: a unit that is only being restarted, or that a boot has not started yet, is waited
  * for. */
-static int read_settled_unit(const Call *c, UnitState *ret, char **reterr) {
-        uint64_t deadline = now_boot() + SETTLE_TIMEOUT;
+static int read_stable_unit(const Call *c, UnitState *ret, char **reterr) {
+        uint64_t deadline = now_boot() + STABLE_TIMEOUT;
 
         for (;;) {
                 int r = unit_read_state(c->bus, DH_ETCD_UNIT, ret, reterr);
@@ -39,9 +39,9 @@ static int read_settled_unit(const Call *c, UnitState *ret, char **reterr) {
                         return r;
                 if (now_boot() >= deadline)
                         return fail(reterr, -EAGAIN, "%s is %s, and has neither started nor stopped for %u s",
-                                    DH_ETCD_UNIT, ret->active_state, (unsigned) (SETTLE_TIMEOUT / USEC_PER_SEC));
+                                    DH_ETCD_UNIT, ret->active_state, (unsigned) (STABLE_TIMEOUT / USEC_PER_SEC));
                 unit_state_done(ret);
-                (void) nanosleep(&(struct timespec){ .tv_nsec = SETTLE_PAUSE_NSEC }, NULL);
+                (void) nanosleep(&(struct timespec){ .tv_nsec = STABLE_POLL_NSEC }, NULL);
         }
 }
 
@@ -53,7 +53,7 @@ static char *make_note(const Call *c, const UnitState *unit) {
         if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) >= 0)
                 path = config->data_dir;
         note = json_pack("{ss ss so}", "active", run_state(unit), "enabled", unit->unit_file_state, "places",
-                         places_look(c->job, path));
+                         places_inspect(c->job, path));
         return note ? json_to_text(note, JSON_COMPACT) : NULL;
 }
 
@@ -62,7 +62,7 @@ int snapshot_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_strv_ char **roots = NULL;
         char digest[DIGEST_HEX_SIZE];
-        int r = read_settled_unit(c, &unit, reterr);
+        int r = read_stable_unit(c, &unit, reterr);
 
         if (r < 0)
                 return r;

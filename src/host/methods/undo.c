@@ -62,7 +62,7 @@ static int undo_files(const Call *c, char **reterr) {
                         r = snapshot_undo(*path, &kept, reterr);
                 changed += r > 0 ? r : 0;
         }
-        stage_tell_kept(c, kept);
+        stage_log_kept(c, kept);
         return r < 0 ? r : changed;
 }
 
@@ -121,7 +121,7 @@ static int undo_all(const Call *c, const json_t *before, bool data_was_moved, ch
 }
 
 /* The proof of it. Files are proved where they are restored: one that somebody else has changed stays as it is. */
-static int check(const Call *c, const json_t *before, bool data_was_moved, char **reterr) {
+static int check_restored(const Call *c, const json_t *before, bool data_was_moved, char **reterr) {
         bool ran = streq(json_get_string(before, "active"), "active");
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_json_ json_t *list = json_array();
@@ -147,7 +147,7 @@ static int undo_since(const Call *c, const char *first, char **reterr) {
         if (r >= 0)
                 r = changed = undo_all(c, before, moved > 0, reterr);
         if (r >= 0)
-                r = check(c, before, moved > 0, reterr);
+                r = check_restored(c, before, moved > 0, reterr);
         if (r >= 0)
                 r = call_forget_notes(c, reterr); /* what is done there from now on is not this job's */
         return r < 0 ? r : changed > 0;

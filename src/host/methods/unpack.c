@@ -61,7 +61,7 @@ static int check_etcd_files(const Call *c, const Stage *s, char ***list, char **
         return r;
 }
 
-static int check(const Call *c, const Stage *s, const char *package, char **reterr) {
+static int check_unpacked(const Call *c, const Stage *s, const char *package, char **reterr) {
         _cleanup_free_ char *clients = NULL, *text = NULL, *why = NULL;
         _cleanup_strv_ char **list = NULL;
         int r;
@@ -78,7 +78,7 @@ static int check(const Call *c, const Stage *s, const char *package, char **rete
                     text ?: error_text(why, r));
 }
 
-static int unpack(const Call *c, const Stage *stage, char **reterr) {
+static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
         _cleanup_free_ char *package = call_package_path(c);
         int r;
@@ -91,12 +91,12 @@ static int unpack(const Call *c, const Stage *stage, char **reterr) {
         if (r >= 0)
                 r = run_packager(c, stage, "unpackage-client", NULL, reterr);
         if (r >= 0)
-                r = check(c, stage, package, reterr);
+                r = check_unpacked(c, stage, package, reterr);
         return r < 0 ? r : edit_config(stage, json_object_get(c->request, "values"), reterr);
 }
 
 int unpack_run(const Call *c, json_t **ret, char **reterr) {
-        int r = stage_run(c, unpack, STAGE_REPLACE, reterr);
+        int r = stage_run(c, unpack_in_stage, STAGE_REPLACE, reterr);
 
         if (r > 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "The configuration of this node is in place: %i files", r);

@@ -12,7 +12,7 @@
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */
 
 /* The new node in the member list, by its peer URL: 1 found, 0 not there. */
-static int find_new(Work *w, EtcdMember *ret, char **reterr) {
+static int find_added_member(Work *w, EtcdMember *ret, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMember *found;
         int r;
@@ -30,7 +30,7 @@ static int find_new(Work *w, EtcdMember *ret, char **reterr) {
 static int add_learner_check(void *world, char **reterr) {
         Work *w = world;
         EtcdMember m;
-        int r = find_new(w, &m, reterr);
+        int r = find_added_member(w, &m, reterr);
 
         if (r > 0)
                 return fail(reterr, -EEXIST, "%s became a member meanwhile, and not by this job",
@@ -46,7 +46,7 @@ static int ask_to_add(Work *w, const Host *voter, void *userdata, char **reterr)
 }
 
 /* One try. A reply may be lost: the member list tells what happened. */
-static int add_once(Work *w, uint64_t *ret_id, char **reterr) {
+static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
         EtcdMember m;
         int r, k;
 
@@ -56,7 +56,7 @@ static int add_once(Work *w, uint64_t *ret_id, char **reterr) {
         if (r >= 0 || r == -ECANCELED || r == -EACCES)
                 return r;
 
-        k = find_new(w, &m, NULL);
+        k = find_added_member(w, &m, NULL);
         if (k <= 0)
                 return r;
         *ret_id = m.id;
@@ -70,7 +70,7 @@ static int add_learner_apply(void *world, char **reterr) {
 
         for (;;) {
                 _cleanup_free_ char *why = NULL;
-                int r = add_once(w, &id, &why);
+                int r = try_add_learner(w, &id, &why);
 
                 if (r >= 0)
                         break;
@@ -91,7 +91,7 @@ static int add_learner_apply(void *world, char **reterr) {
 static int add_learner_prove(void *world, char **reterr) {
         Work *w = world;
         EtcdMember m;
-        int r = find_new(w, &m, reterr);
+        int r = find_added_member(w, &m, reterr);
 
         if (r < 0)
                 return r;

@@ -16,7 +16,7 @@
 
 typedef struct Pace {
         Work *w;
-        uint64_t begun, told; /* CLOCK_BOOTTIME */
+        uint64_t begun, reported; /* CLOCK_BOOTTIME */
 } Pace;
 
 static int on_progress(uint64_t done, uint64_t remaining, void *userdata) {
@@ -27,9 +27,9 @@ static int on_progress(uint64_t done, uint64_t remaining, void *userdata) {
                 return -EFBIG;
         if (now - p->begun > p->w->config->sync_timeout_usec)
                 return -ETIME; /* no -ETIMEDOUT, after which it is tried again */
-        if (now - p->told < PROGRESS_INTERVAL)
+        if (now - p->reported < PROGRESS_INTERVAL)
                 return 0;
-        p->told = now;
+        p->reported = now;
         work_progress_of(p->w, NULL,
                          &(Progress){ .done = done,
                                       .total = done + remaining,
@@ -77,7 +77,7 @@ static int find_source(Work *w, Host **ret, char **reterr) {
         return 0;
 }
 
-static int save(Work *w, void *userdata, char **reterr) {
+static int save_backup(Work *w, void *userdata, char **reterr) {
         const char *path = userdata;
         _cleanup_(etcd_status_done) EtcdStatus before = {};
         Pace pace = { w, now_boot(), now_boot() };
@@ -109,7 +109,7 @@ static int backup_apply(void *world, char **reterr) {
         Work *w = world;
         _cleanup_free_ char *path = backup_path(w);
 
-        return path ? cluster_persist(w, save, path, reterr) : -ENOMEM;
+        return path ? cluster_persist(w, save_backup, path, reterr) : -ENOMEM;
 }
 
 static void backup_foresee(void *world, StepForecast *f) {

@@ -42,12 +42,12 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) {
                            TAKE_PTR(options), CALL_TIMEOUT, reterr);
 }
 
-static int change(Work *w, Host *h, char **reterr) {
+static int apply_to_host(Work *w, Host *h, char **reterr) {
         return finish_host(w, h, /* check= */ false, reterr);
 }
 
 static int finish_apply(void *world, char **reterr) {
-        return on_hosts(world, NULL, change, reterr);
+        return on_hosts(world, NULL, apply_to_host, reterr);
 }
 
 static int finish_prove(void *world, char **reterr) {

@@ -81,7 +81,7 @@ static int present_authorities(Work *w, char **ret, char **reterr) {
         return *ret ? 0 : -ENOMEM;
 }
 
-static int generate(Work *w, char **reterr) {
+static int generate_package(Work *w, char **reterr) {
         _cleanup_strv_ char **servers = all_nodes(w);
         _cleanup_free_ char *authorities = NULL;
         int r = present_authorities(w, &authorities, reterr);
@@ -102,7 +102,7 @@ static int generate_apply(void *world, char **reterr) {
 
         if (!from || !to)
                 return -ENOMEM;
-        r = generate(w, reterr);
+        r = generate_package(w, reterr);
         if (r >= 0)
                 r = package_inspect(from, &package, reterr);
         if (r >= 0)

@@ -12,7 +12,7 @@
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
 
 /* 1 the new node is in the member list, its `promoted` tells as what; 0 it is not. */
-static int find_new(Work *w, char **reterr) {
+static int find_new_member(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r = cluster_members(w, &members, reterr);
 
@@ -20,7 +20,7 @@ static int find_new(Work *w, char **reterr) {
 }
 
 static int has_vote(Work *w, char **reterr) {
-        int r = find_new(w, reterr);
+        int r = find_new_member(w, reterr);
 
         return r < 0 ? r : work_node(w)->promoted;
 }

@@ -15,7 +15,7 @@ static int start_apply(void *world, char **reterr) {
 }
 
 /* One look: active, enabled, and etcd answers as the learner that was added. */
-static int look(Work *w, Host *new, char **reterr) {
+static int check_started(Work *w, Host *new, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
 
@@ -46,7 +46,7 @@ static int start_prove(void *world, char **reterr) {
 
         for (;;) {
                 _cleanup_free_ char *why = NULL;
-                int r = look(w, work_node(w), &why);
+                int r = check_started(w, work_node(w), &why);
 
                 if (r >= 0)
                         return 0;

@@ -15,18 +15,18 @@
 
 typedef struct Pace {
         uint64_t time, index; /* of the first sample */
-        uint64_t told;
+        uint64_t reported;
 } Pace;
 
-static void tell_progress(Work *w, Pace *pace, uint64_t index, uint64_t leader_index) {
+static void report_sync_progress(Work *w, Pace *pace, uint64_t index, uint64_t leader_index) {
         uint64_t now = now_boot(), elapsed, rate;
         Progress progress = { .done = index, .total = leader_index, .what = "entries" };
 
         if (pace->time == 0)
                 *pace = (Pace){ .time = now, .index = index };
-        if (now - pace->told < PROGRESS_INTERVAL)
+        if (now - pace->reported < PROGRESS_INTERVAL)
                 return;
-        pace->told = now;
+        pace->reported = now;
 
         elapsed = (now - pace->time) / USEC_PER_SEC;
         rate = elapsed > 0 && index > pace->index ? (index - pace->index) / elapsed : 0;
@@ -51,7 +51,7 @@ static int sync_apply(void *world, char **reterr) {
 
                 r = cluster_caught_up(w, work_node(w), w->config->sync_margin, &index, &leader_index, &why);
                 if (r >= 0)
-                        tell_progress(w, &pace, index, leader_index);
+                        report_sync_progress(w, &pace, index, leader_index);
                 if (r > 0) /* a leader with few entries may have all of a restored snapshot to send */
                         r = learner_in_sync(w, &why);
                 if (r > 0)

@@ -42,7 +42,7 @@ static bool restart_all(Work *w, const Host *h) {
         return true;
 }
 
-static int trust(Work *w, Host *h, char **reterr) {
+static int trust_on_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *authorities = NULL;
         int r = read_authorities(w, &authorities, reterr);
 
@@ -53,7 +53,7 @@ static int trust(Work *w, Host *h, char **reterr) {
 
 static int trust_new_ca_apply(void *world, char **reterr) {
         Work *w = world;
-        int r = on_hosts(w, is_member, trust, reterr);
+        int r = on_hosts(w, is_member, trust_on_host, reterr);
 
         if (r < 0)
                 return r;

@@ -53,7 +53,7 @@ static json_t *values_for_new(Work *w, const Host *h) {
         return values;
 }
 
-static int unpack(Work *w, Host *h, char **reterr) {
+static int unpack_on_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h));
 
         return host_change(h->client, HOST_METHOD(Unpack), w->job, step_unpack.name,
@@ -91,7 +91,7 @@ static int prepare_host(Work *w, Host *h, char **reterr) {
         int r = deliver(w, h, reterr);
 
         if (r >= 0)
-                r = h->joins > 0 ? unpack(w, h, reterr) : finish_host(w, h, /* check= */ true, reterr);
+                r = h->joins > 0 ? unpack_on_host(w, h, reterr) : finish_host(w, h, /* check= */ true, reterr);
         if (r >= 0 && h->joins > 0)
                 r = prepare_data(w, h, reterr);
         return r < 0 || h->joins == 0 ? r : check_new(w, h, reterr);

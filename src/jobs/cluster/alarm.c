@@ -7,7 +7,7 @@
 #include "basic/error.h"
 #include "cluster.h"
 
-static char *explain(const char *type, const char *on, int64_t revision) {
+static char *explain_alarm(const char *type, const char *on, int64_t revision) {
         if (streq(type, "NOSPACE"))
                 return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
                               "writes. Make room, then clear the alarm: " DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL
@@ -37,7 +37,7 @@ char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address,
                 if (at)
                         *at = '\0';
                 on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : "a member";
-                text = explain(alarm + (*alarm == ' '), on, revision);
+                text = explain_alarm(alarm + (*alarm == ' '), on, revision);
                 if (!text || strv_append(&all, text) < 0)
                         return NULL;
         }

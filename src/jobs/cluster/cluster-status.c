@@ -10,7 +10,7 @@
 #include "jobs/preflight/preflight.h"
 #include "quorum.h"
 
-#define LOOK_TIMEOUT (4 * USEC_PER_SEC) /* of one endpoint that does not answer; all are asked one after another */
+#define PROBE_TIMEOUT (4 * USEC_PER_SEC) /* of one endpoint that does not answer; all are asked one after another */
 
 typedef struct Seen {
         const EtcdMember *member; /* NULL: no member list, but an endpoint of the root client */
@@ -50,7 +50,7 @@ static void list_members(Work *w, Cluster *c) {
                 STRV_FOREACH (e, c->endpoints) {
                         _cleanup_free_ char *why = NULL;
 
-                        if (etcd_member_list(w->etcd, *e, linearizable, LOOK_TIMEOUT, &c->members, &why) >= 0) {
+                        if (etcd_member_list(w->etcd, *e, linearizable, PROBE_TIMEOUT, &c->members, &why) >= 0) {
                                 c->linearizable = linearizable;
                                 return;
                         }
@@ -59,12 +59,12 @@ static void list_members(Work *w, Cluster *c) {
                 }
 }
 
-static void ask(Work *w, Cluster *c, Seen *s) {
+static void query_member(Work *w, Cluster *c, Seen *s) {
         int r;
 
         if (!s->endpoint)
                 return;
-        r = etcd_status(w->etcd, s->endpoint, LOOK_TIMEOUT, &s->status, &s->why);
+        r = etcd_status(w->etcd, s->endpoint, PROBE_TIMEOUT, &s->status, &s->why);
         s->answers = r >= 0;
         s->silent = r < 0 && r != -EHOSTDOWN && cluster_may_pass(r);
         if (!s->answers) {
@@ -90,7 +90,7 @@ static const char *address_of_member(const EtcdMember *m, char ret[static ADDRES
         return NULL;
 }
 
-static const char *name_of(uint64_t member_id, const void *userdata) {
+static const char *name_of_member(uint64_t member_id, const void *userdata) {
         const Cluster *c = userdata;
         const EtcdMember *m = c->members ? etcd_members_find_id(c->members, member_id) : NULL;
 
@@ -103,10 +103,10 @@ static void ask_alarms(Work *w, Cluster *c) {
                 const Seen *s = c->seen + i;
 
                 if (!s->answers || s->status.leader == 0 || s->status.learner ||
-                    etcd_alarms(w->etcd, s->endpoint, LOOK_TIMEOUT, &c->alarms, NULL) < 0)
+                    etcd_alarms(w->etcd, s->endpoint, PROBE_TIMEOUT, &c->alarms, NULL) < 0)
                         continue;
                 if (c->alarms)
-                        c->alarms_explained = alarms_explain(c->alarms, s->status.revision, name_of, c);
+                        c->alarms_explained = alarms_explain(c->alarms, s->status.revision, name_of_member, c);
                 return;
         }
 }
@@ -137,7 +137,7 @@ static int ask_all(Work *w, Cluster *c) {
                         s->endpoint = strdup(c->endpoints[c->n]);
                 if (r < 0 || (!m && !s->endpoint))
                         return -ENOMEM;
-                ask(w, c, s);
+                query_member(w, c, s);
         }
         ask_alarms(w, c);
         if (!c->linearizable)
@@ -145,16 +145,16 @@ static int ask_all(Work *w, Cluster *c) {
         return 0;
 }
 
-static uint64_t lag_of(const Cluster *c, const Seen *s) {
+static uint64_t lag_of_member(const Cluster *c, const Seen *s) {
         return c->index > s->status.raft_applied_index ? c->index - s->status.raft_applied_index : 0;
 }
 
-static bool is_learner(const Seen *s) {
+static bool is_seen_as_learner(const Seen *s) {
         return s->member ? s->member->learner : s->status.learner;
 }
 
 static const char *role_of(const Cluster *c, const Seen *s) {
-        if (is_learner(s))
+        if (is_seen_as_learner(s))
                 return "learner";
         if (!s->answers)
                 return s->member ? "voter" : "?";
@@ -172,7 +172,7 @@ static const char *health_of(const Cluster *c, const Seen *s) {
                 return "no leader";
         if (s->status.errors)
                 return "alarm";
-        return lag_of(c, s) > VOTER_LAG_MAX ? "lagging" : "healthy";
+        return lag_of_member(c, s) > VOTER_LAG_MAX ? "lagging" : "healthy";
 }
 
 /* An alarm or a lag takes no vote away. */
@@ -212,7 +212,7 @@ static json_t *row_of(const Cluster *c, const Seen *s) {
                                                         (json_int_t) t->db_size, "raft_term", (json_int_t) t->raft_term,
                                                         "raft_index", (json_int_t) t->raft_index, "raft_applied_index",
                                                         (json_int_t) t->raft_applied_index, "raft_lag",
-                                                        (json_int_t) lag_of(c, s), "leader", hex(t->leader)));
+                                                        (json_int_t) lag_of_member(c, s), "leader", hex(t->leader)));
         return row;
 }
 
@@ -224,10 +224,10 @@ static json_t *cluster_to_json(const Cluster *c) {
                 const Seen *s = c->seen + i;
 
                 (void) json_array_append_new(rows, row_of(c, s));
-                voters += !is_learner(s);
-                healthy += !is_learner(s) && streq(health_of(c, s), "healthy");
-                working += !is_learner(s) && in_quorum(s);
-                silent += !is_learner(s) && (s->silent || !s->endpoint);
+                voters += !is_seen_as_learner(s);
+                healthy += !is_seen_as_learner(s) && streq(health_of(c, s), "healthy");
+                working += !is_seen_as_learner(s) && in_quorum(s);
+                silent += !is_seen_as_learner(s) && (s->silent || !s->endpoint);
         }
         return json_pack("{so so si si si si sb ss? ss? ss ss?}", "members", rows, "leader", hex(c->leader), "voters",
                          voters, "healthy_voters", healthy, "working_voters", working, "quorum", voters / 2 + 1, "lost",

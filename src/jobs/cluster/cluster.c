@@ -29,8 +29,8 @@ int cluster_persist(Work *w, int (*ask)(Work *w, void *userdata, char **reterr),
                 if (!cluster_may_pass(r) || (until > 0 && now_boot() >= until))
                         return fail(reterr, r, "%s", error_text(why, r));
                 if (until == 0) {
-                        until = now_boot() + HOST_AWAY_USEC;
-                        work_progress(w, "trying again for %u s: %s", HOST_AWAY_SECONDS, error_text(why, r));
+                        until = now_boot() + HOST_UNREACHABLE_USEC;
+                        work_progress(w, "trying again for %u s: %s", HOST_UNREACHABLE_SECONDS, error_text(why, r));
                 }
                 r = work_sleep(w, USEC_PER_SEC);
                 if (r < 0)

@@ -44,7 +44,7 @@ bool quorum_peer_answers(Work *w, const char *peer_url) {
         return r >= 0 || !cluster_may_pass(r) || r == -ECONNRESET;
 }
 
-static int ask(Work *w, QuorumVoter *v) {
+static int query_voter(Work *w, QuorumVoter *v) {
         int r;
 
         free(v->why);
@@ -64,7 +64,7 @@ int quorum_ask(Work *w, Quorum *q) {
         q->leader = false;
         for (size_t i = 0; i < q->n; i++) {
                 QuorumVoter *v = q->voters + i;
-                int r = ask(w, v);
+                int r = query_voter(w, v);
 
                 if (r < 0)
                         return r;
@@ -144,7 +144,7 @@ static char *advice_on_silent(Work *w, const Quorum *q) {
                         return format("%s does not answer. Bring it back, or take it out of the cluster: "
                                       "etcdctl.sh member remove %" PRIx64,
                                       h->address, h->member_id);
-                if (h->lost || (!h->away && !is_silent(q, h)))
+                if (h->lost || (!h->unreachable && !is_silent(q, h)))
                         continue;
                 if (!h->this_host)
                         without = format(". Where it never comes back: dhetcd recover --without=%s %s", h->address,

@@ -122,7 +122,7 @@ static bool has_data(const HostFacts *facts) {
         return facts && streq(facts->data_directory.state, "in-use");
 }
 
-static bool unit_runs(const HostFacts *facts) {
+static bool host_unit_runs(const HostFacts *facts) {
         return facts && (streq(facts->unit.active_state, "active") || streq(facts->unit.active_state, "activating"));
 }
 
@@ -137,7 +137,7 @@ static void dead_learner(Doctor *d, const json_t *m, const char *address, const 
                          never ? "has never started" : "does not answer",
                          has_data(facts) ? "; its data directory is in use" : "");
         doctor_command(f, NULL, "%s member remove %s", DH_ETCDCTL, id);
-        if (never && !has_data(facts) && !unit_runs(facts) && !a_job_may_own_it(d))
+        if (never && !has_data(facts) && !host_unit_runs(facts) && !a_job_may_own_it(d))
                 doctor_fix(f, json_pack("{ss}", "member", id));
 }
 
@@ -158,7 +158,7 @@ static void phantom_voter(Doctor *d, const json_t *m, const char *address, const
 
         if (streq(json_get_string(m, "role"), "learner") || json_is_true(json_object_get(m, "answers")) != other)
                 return;
-        if (!other && !doctor_never_started(m) && (!facts || has_data(facts) || unit_runs(facts)))
+        if (!other && !doctor_never_started(m) && (!facts || has_data(facts) || host_unit_runs(facts)))
                 return; /* voter-silent tells of it */
         if (!json_get_string(m, "id"))
                 return;
@@ -174,13 +174,13 @@ static void voter_silent(Doctor *d, const json_t *m, const char *address, const 
         json_t *f;
 
         if (streq(json_get_string(m, "role"), "learner") || json_is_true(json_object_get(m, "answers")) ||
-            doctor_never_started(m) || (facts && !has_data(facts) && !unit_runs(facts)))
+            doctor_never_started(m) || (facts && !has_data(facts) && !host_unit_runs(facts)))
                 return;
         f = doctor_found(d, address, "%s; %s is %s there", error ?: "no answer", DH_ETCD_UNIT,
                          facts && facts->unit.active_state ? facts->unit.active_state : "not to be asked about");
         if (!facts && address)
                 doctor_command(f, NULL, "dhetcd remove %s # where that host never comes back", address);
-        else if (facts && !unit_runs(facts))
+        else if (facts && !host_unit_runs(facts))
                 doctor_command(f, address, "systemctl start %s", DH_ETCD_UNIT);
         else
                 doctor_command(f, address, "journalctl -eu %s", DH_ETCD_UNIT);
@@ -229,7 +229,7 @@ static void lock_left(Doctor *d, const char *address, const HostFacts *facts) {
 }
 
 /* One that has ended, and waits only for a host to return, is neither stuck nor at work. */
-static void tell_jobs(Doctor *d, const char *address, const HostFacts *facts, bool stuck) {
+static void report_jobs(Doctor *d, const char *address, const HostFacts *facts, bool stuck) {
         json_t *job;
         size_t i;
 
@@ -247,11 +247,11 @@ static void tell_jobs(Doctor *d, const char *address, const HostFacts *facts, bo
 }
 
 static void job_stuck(Doctor *d, const char *address, const HostFacts *facts) {
-        tell_jobs(d, address, facts, /* stuck= */ true);
+        report_jobs(d, address, facts, /* stuck= */ true);
 }
 
 static void job_open(Doctor *d, const char *address, const HostFacts *facts) {
-        tell_jobs(d, address, facts, /* stuck= */ false);
+        report_jobs(d, address, facts, /* stuck= */ false);
 }
 
 /* In the order in which one would act: a job that is open or left may be the cause of what follows. */

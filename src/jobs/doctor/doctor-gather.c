@@ -10,7 +10,7 @@
 
 #define HOSTS_MAX 32U
 
-static int add_host(Work *w, const char *address) {
+static int add_examined_host(Work *w, const char *address) {
         Host *h;
 
         if (!address || address_check(address) < 0 || w->n_hosts >= HOSTS_MAX)
@@ -26,7 +26,7 @@ static int add_members(Work *w, const json_t *cluster) {
         size_t i;
 
         json_array_foreach (json_object_get(cluster, "members"), i, row) {
-                int r = add_host(w, json_get_string(row, "address"));
+                int r = add_examined_host(w, json_get_string(row, "address"));
 
                 if (r < 0)
                         return r;
@@ -47,14 +47,14 @@ static int add_configured(Work *w, const HostFacts *facts) {
 
                 if (address_from_url(entries->items[i].peer_url, address, &port) < 0)
                         continue;
-                r = add_host(w, address);
+                r = add_examined_host(w, address);
                 if (r < 0)
                         return r;
         }
         return 0;
 }
 
-static int add_own(Work *w, const HostFacts *facts, char **reterr) {
+static int add_own_host(Work *w, const HostFacts *facts, char **reterr) {
         const char *url = facts->config.initial_advertise_peer_urls;
         char address[ADDRESS_MAX];
         uint16_t port;
@@ -64,13 +64,13 @@ static int add_own(Work *w, const HostFacts *facts, char **reterr) {
         if (work_this_host(w))
                 return 0;
         if (url && address_from_url(url, address, &port) >= 0 && address_is_local(address) > 0)
-                r = add_host(w, address);
+                r = add_examined_host(w, address);
         else
                 r = work_add_this_host(w, facts, &h, reterr);
         return r;
 }
 
-static json_t *string_or_null(int r, const char *why) {
+static json_t *error_or_null(int r, const char *why) {
         return r < 0 ? json_string(error_text(why, r)) : json_null();
 }
 
@@ -93,8 +93,8 @@ static json_t *examine_host(Work *w, Host *h) {
                 }
         }
         return json_pack("{ss sb so so so so}", "address", h->address, "this_host", (int) h->this_host, "facts",
-                         facts ? json_incref(facts) : json_null(), "error", string_or_null(r, why), "admin",
-                         admin ?: json_null(), "admin_error", string_or_null(k, admin_why));
+                         facts ? json_incref(facts) : json_null(), "error", error_or_null(r, why), "admin",
+                         admin ?: json_null(), "admin_error", error_or_null(k, admin_why));
 }
 
 /* Examines them in turn; the list may grow meanwhile by the coordinators of their locks. */
@@ -105,14 +105,14 @@ static int examine_hosts(Work *w, json_t *hosts) {
 
                 if (json_array_append_new(hosts, host) < 0)
                         return -ENOMEM;
-                r = add_host(w, w->hosts[i].facts.lock.coordinator);
+                r = add_examined_host(w, w->hosts[i].facts.lock.coordinator);
                 if (r < 0)
                         return r;
         }
         return 0;
 }
 
-static int find_hosts(Work *w, const json_t *cluster, char **reterr) {
+static int find_cluster_hosts(Work *w, const json_t *cluster, char **reterr) {
         _cleanup_(host_client_freep) HostClient *own = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r;
@@ -124,7 +124,7 @@ static int find_hosts(Work *w, const json_t *cluster, char **reterr) {
                 r = add_members(w, cluster);
         if (r >= 0 && !streq(json_get_string(cluster, "list"), "quorum"))
                 r = add_configured(w, &facts);
-        return r < 0 ? r : add_own(w, &facts, reterr);
+        return r < 0 ? r : add_own_host(w, &facts, reterr);
 }
 
 int doctor_gather(Work *w, json_t **ret, char **reterr) {
@@ -135,7 +135,7 @@ int doctor_gather(Work *w, json_t **ret, char **reterr) {
         k = cluster_status(w, &cluster, &why);
         if (k == -ECANCELED || k == -ENOMEM)
                 return fail(reterr, k, "%s", error_text(why, k));
-        r = find_hosts(w, cluster, reterr);
+        r = find_cluster_hosts(w, cluster, reterr);
         if (r < 0)
                 return r;
         r = examine_hosts(w, hosts);
@@ -143,6 +143,6 @@ int doctor_gather(Work *w, json_t **ret, char **reterr) {
                 return r;
         *ret = json_pack("{sI ss so so sO}", "now_usec", (json_int_t) now_real(), "own", work_this_host(w)->address,
                          "cluster", cluster ? json_incref(cluster) : json_null(), "cluster_error",
-                         string_or_null(k, why), "hosts", hosts);
+                         error_or_null(k, why), "hosts", hosts);
         return *ret ? 0 : -ENOMEM;
 }

@@ -199,7 +199,7 @@ static char *compare_list(const Doctor *d, const char *initial_cluster) {
 }
 
 /* By node number: "etcd-2=…" before "etcd-10=…", as the generator lists them. */
-static int compare_entries(const void *x, const void *y) {
+static int compare_cluster_entries(const void *x, const void *y) {
         const char *a = *(char *const *) x, *b = *(char *const *) y;
         size_t n = strcspn(a, "="), m = strcspn(b, "=");
 
@@ -224,7 +224,7 @@ static char *list_of_voters(const Doctor *d) {
                         return NULL;
         }
         if (entries)
-                qsort(entries, strv_length(entries), sizeof(char *), compare_entries);
+                qsort(entries, strv_length(entries), sizeof(char *), compare_cluster_entries);
         return strv_join(entries, ",");
 }
 
@@ -335,8 +335,8 @@ static Validity validity_of(const Doctor *d, const json_t *certificate) {
         return until - now < DOCTOR_DAYS * (json_int_t) USEC_PER_DAY ? ENDS : VALID;
 }
 
-static void tell_certificates(Doctor *d, const char *address, const HostFacts *facts, const json_t *certificates,
-                              bool ends) {
+static void report_certificates(Doctor *d, const char *address, const HostFacts *facts, const json_t *certificates,
+                                bool ends) {
         json_t *certificate;
         size_t i;
 
@@ -357,13 +357,13 @@ static void tell_certificates(Doctor *d, const char *address, const HostFacts *f
 }
 
 static void certificate_ends(Doctor *d, const char *address, const HostFacts *facts) {
-        tell_certificates(d, address, facts, facts->certificates, /* ends= */ true);
-        tell_certificates(d, address, facts, facts->authority_files, /* ends= */ true);
+        report_certificates(d, address, facts, facts->certificates, /* ends= */ true);
+        report_certificates(d, address, facts, facts->authority_files, /* ends= */ true);
 }
 
 static void certificate_ended(Doctor *d, const char *address, const HostFacts *facts) {
-        tell_certificates(d, address, facts, facts->certificates, /* ends= */ false);
-        tell_certificates(d, address, facts, facts->authority_files, /* ends= */ false);
+        report_certificates(d, address, facts, facts->certificates, /* ends= */ false);
+        report_certificates(d, address, facts, facts->authority_files, /* ends= */ false);
 }
 
 static const DoctorCheck checks[] = {

@@ -91,7 +91,7 @@ static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *use
 
 /* ---- the unit ---- */
 
-static int describe(const Run *r, const Program *p, int output, sd_bus_message **ret) {
+static int installer_unit_message(const Run *r, const Program *p, int output, sd_bus_message **ret) {
         _cleanup_free_ char *title = format("Deephaven installer: %s (job %s)", p->name, r->w->job),
                             *worker = format(DHETCD_JOB_UNIT, r->w->job), *field = format("DHETCD_JOB=%s", r->w->job);
         UnitProperties u;
@@ -118,7 +118,7 @@ static int describe(const Run *r, const Program *p, int output, sd_bus_message *
 }
 
 /* The bus with a loop of its own, on which unit-run.h waits, and so do the pipe and the wish to cancel. */
-static int open_bus(sd_event **ret_event, sd_bus **ret, char **reterr) {
+static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr) {
         int r = sd_event_new(ret_event);
 
         if (r >= 0)
@@ -128,7 +128,7 @@ static int open_bus(sd_event **ret_event, sd_bus **ret, char **reterr) {
         return r < 0 ? fail(reterr, r, "no connection to the system bus: %s", strerror(-r)) : 0;
 }
 
-static int start(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
+static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int fds[2], k;
 
@@ -141,12 +141,12 @@ static int start(Run *r, const Program *p, sd_event *event, char **ret_result, c
         if (k >= 0 && r->w->install.cancel_fd >= 0)
                 k = sd_event_add_io(event, NULL, r->w->install.cancel_fd, EPOLLIN, on_cancel, r);
         if (k >= 0)
-                k = describe(r, p, fds[1], &m);
+                k = installer_unit_message(r, p, fds[1], &m);
         close(fds[1]); /* the message has its own copy of it */
         return k < 0 ? k : unit_run(r->bus, m, r->unit, r->timeout + STOP_TIMEOUT, ret_result, reterr);
 }
 
-static int explain(const Run *r, const Program *p, const UnitState *state, char **reterr) {
+static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, char **reterr) {
         bool by_signal = streq(state->result, "signal") || streq(state->result, "core-dump");
 
         if (r->canceled)
@@ -171,12 +171,12 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
                     .output = output };
         int r, k;
 
-        r = unit ? open_bus(&event, &bus, reterr) : -ENOMEM;
+        r = unit ? open_installer_bus(&event, &bus, reterr) : -ENOMEM;
         if (r < 0)
                 return r;
         run.bus = bus;
         work_progress(w, "running \"%s\" in %s as %s", p->argv[0], p->dir, p->user);
-        r = start(&run, p, event, &result, &why);
+        r = start_installer_unit(&run, p, event, &result, &why);
         run.canceled = run.canceled || r == -ECANCELED; /* by an operator, with systemctl */
         if (run.canceled || r == -ETIMEDOUT)            /* until it has ended, it runs */
                 (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
@@ -193,7 +193,7 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
 
         k = unit_read_state(bus, unit, &state, reterr);
         if (k >= 0 && (r < 0 || !streq(state.result, "success")))
-                k = explain(&run, p, &state, reterr);
+                k = explain_installer_failure(&run, p, &state, reterr);
         if (run.canceled && k >= 0) /* too late for it, and read from the descriptor: the next step shall heed it */
                 (void) kill(getpid(), SIGTERM);
         (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL, NULL, "s",
@@ -205,7 +205,7 @@ int program_stop_all(Work *w, char **reterr) {
         static const char *const programs[] = { PROGRAM_CNF, PROGRAM_JAR, PROGRAM_SCRIPT };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        int r = open_bus(&event, &bus, reterr);
+        int r = open_installer_bus(&event, &bus, reterr);
 
         for (size_t i = 0; i < ELEMENTSOF(programs) && r >= 0; i++) {
                 _cleanup_free_ char *unit = unit_name(w, programs[i]);

@@ -6,9 +6,9 @@
 #include "preflight.h"
 
 /* Whether a job other than ours is at work: 1, and which; 0. */
-typedef int (*AskHeld)(Work *w, void *userdata, char **ret_by, char **reterr);
+typedef int (*LockQuery)(Work *w, void *userdata, char **ret_by, char **reterr);
 
-static int wait_while(Work *w, AskHeld ask, void *userdata, char **reterr) {
+static int wait_while(Work *w, LockQuery ask, void *userdata, char **reterr) {
         uint64_t deadline = now_boot() + w->wait_timeout;
 
         for (;;) {
@@ -29,7 +29,7 @@ static int wait_while(Work *w, AskHeld ask, void *userdata, char **reterr) {
 int preflight_check_lock(const char *host, const char *job, const char *coordinator, char **reterr) {
         _cleanup_free_ char *open = NULL;
 
-        if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0 || away_is_expected(job))
+        if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0 || lost_host_is_expected(job))
                 return 0;
         open = format("%s/%s/open", DHETCD_JOBS_DIR, job);
         if (open && path_exists(open) == 0) /* a rescue has ended it, which reaches no other host */
@@ -42,7 +42,7 @@ int preflight_check_lock(const char *host, const char *job, const char *coordina
                     job);
 }
 
-static int held_by_other(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
+static int locked_by_other(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
         const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
 
@@ -63,17 +63,17 @@ typedef struct Own {
         HostFacts *facts;
 } Own;
 
-static int own_is_held(Work *w, void *userdata, char **ret_by, char **reterr) {
+static int own_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) {
         const Own *own = userdata;
         int r;
 
         host_facts_done(own->facts);
         r = host_describe(own->client, CALL_TIMEOUT, own->facts, reterr);
-        return r >= 0 && w->transaction ? held_by_other(w, "this host", own->facts, ret_by, reterr) : r;
+        return r >= 0 && w->transaction ? locked_by_other(w, "this host", own->facts, ret_by, reterr) : r;
 }
 
 int preflight_wait_for_host(Work *w, HostClient *own, HostFacts *facts, char **reterr) {
-        return wait_while(w, own_is_held, &(Own){ own, facts }, reterr);
+        return wait_while(w, own_is_locked, &(Own){ own, facts }, reterr);
 }
 
 /* ---- a learner ---- */
@@ -86,7 +86,7 @@ static bool has_learner(const EtcdMembers *m) {
 }
 
 /* What cannot be asked is no coordinator: the preflight then says what is wrong with it. */
-static int voter_is_held(Work *w, const EtcdMember *m, char **ret_by, char **reterr) {
+static int voter_is_locked(Work *w, const EtcdMember *m, char **ret_by, char **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         char address[ADDRESS_MAX];
         uint16_t port;
@@ -100,7 +100,7 @@ static int voter_is_held(Work *w, const EtcdMember *m, char **ret_by, char **ret
                 return r;
         r = host_describe(h->client, CALL_TIMEOUT, &facts, NULL);
         work_drop_last_host(w);
-        return r >= 0 ? held_by_other(w, address, &facts, ret_by, reterr) : r == -ECANCELED ? r : 0;
+        return r >= 0 ? locked_by_other(w, address, &facts, ret_by, reterr) : r == -ECANCELED ? r : 0;
 }
 
 static int learner_is_of_job(Work *w, void *userdata, char **ret_by, char **reterr) {
@@ -113,7 +113,7 @@ static int learner_is_of_job(Work *w, void *userdata, char **ret_by, char **rete
                         return r;
         }
         for (size_t i = 0; has_learner(*members) && i < (*members)->n && r == 0; i++)
-                r = voter_is_held(w, (*members)->items + i, ret_by, reterr);
+                r = voter_is_locked(w, (*members)->items + i, ret_by, reterr);
         if (r > 0)
                 *members = etcd_members_free(*members);
         return r;

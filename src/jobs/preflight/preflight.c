@@ -110,7 +110,7 @@ static bool is_voting_node(const Work *w, const EtcdMember *m) {
 
 /* As long as a member may need that is being restarted. */
 static int wait_for_member(Work *w, const EtcdMember *m, char **reterr) {
-        uint64_t deadline = now_boot() + HOST_AWAY_USEC;
+        uint64_t deadline = now_boot() + HOST_UNREACHABLE_USEC;
         _cleanup_free_ char *endpoint = NULL;
         int r = etcd_member_endpoint(m, &endpoint);
 
@@ -295,7 +295,7 @@ static int check_parity(Work *w, char **reterr) {
 /* ---- the hosts ---- */
 
 /* All that has to be asked of it; the clock at once, before the answer is old. */
-static int ask_host(Work *w, Host *h, char **reterr) {
+static int query_planned_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *clock = NULL;
         int r = host_describe(h->client, CALL_TIMEOUT, &h->facts, reterr), k;
 
@@ -339,7 +339,7 @@ static bool is_default(const char *key, const char *value) {
 /* What has to be equal on all members the new node takes from them. */
 static int adopt_settings(Work *w, const Host *h) {
         const json_t *settings = h->facts.config.settings;
-        _cleanup_strv_ char **told = NULL;
+        _cleanup_strv_ char **reported = NULL;
         _cleanup_free_ char *list = NULL;
         const char *key;
         json_t *value;
@@ -357,16 +357,16 @@ static int adopt_settings(Work *w, const Host *h) {
         json_object_foreach (w->shared_settings, key, value) {
                 _cleanup_free_ char *one = format("%s %s", key, json_string_value(value));
 
-                if (!is_default(key, json_string_value(value)) && (!one || strv_append(&told, one) < 0))
+                if (!is_default(key, json_string_value(value)) && (!one || strv_append(&reported, one) < 0))
                         return -ENOMEM;
         }
-        list = strv_join(told, ", ");
-        if (told && list)
+        list = strv_join(reported, ", ");
+        if (reported && list)
                 work_event(w, EVENT_WARNING, LOG_NOTICE, h, "The new node takes over from the members: %s", list);
         return 0;
 }
 
-static int check_host(Work *w, Host *h, uint64_t db_size, char **reterr) {
+static int check_planned_host(Work *w, Host *h, uint64_t db_size, char **reterr) {
         int r = check_admin(h, work_this_host(w), reterr);
 
         if (r >= 0 && h->member)
@@ -378,11 +378,11 @@ static int check_host(Work *w, Host *h, uint64_t db_size, char **reterr) {
 
 /* What is wrong with any of them is said at once; one that has not answered was named by the first question. */
 static int check_hosts(Work *w, uint64_t db_size, char **reterr) {
-        int r = on_hosts(w, NULL, ask_host, reterr);
+        int r = on_hosts(w, NULL, query_planned_host, reterr);
 
         FOREACH_HOST (h, w) {
                 _cleanup_free_ char *why = NULL;
-                int k = h->admin.name && work_this_host(w)->admin.name ? check_host(w, h, db_size, &why) : 0;
+                int k = h->admin.name && work_this_host(w)->admin.name ? check_planned_host(w, h, db_size, &why) : 0;
 
                 r = fail_also(reterr, r, k, why);
         }
@@ -463,7 +463,7 @@ static int find_cluster_id(Work *w, const HostFacts *own, char **reterr) {
         return w->cluster_id ? 0 : -ENOMEM;
 }
 
-int preflight_look(Work *w, char **reterr) {
+int preflight_probe(Work *w, char **reterr) {
         _cleanup_(host_client_freep) HostClient *own = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
         uint64_t db_size = 0;
@@ -490,7 +490,7 @@ int preflight_look(Work *w, char **reterr) {
 
 static int preflight_apply(void *world, char **reterr) {
         Work *w = world;
-        int r = preflight_look(w, reterr);
+        int r = preflight_probe(w, reterr);
 
         if (r >= 0 && w->present)
                 return 0;

@@ -13,7 +13,7 @@ int preflight_open_etcd(Work *w, HostFacts *facts, char **reterr) _must_check_;
 int preflight_own_disk(const HostFacts *facts, uint64_t db_size, char **reterr) _must_check_;
 
 /* Everything of it but that the plan is written down: a->hosts, which must be empty, and a->cluster_id are set. */
-int preflight_look(Work *w, char **reterr) _must_check_;
+int preflight_probe(Work *w, char **reterr) _must_check_;
 
 /* preflight-wait.c: another job may be about to change the cluster, and what is planned now would not be true then.
  * Waits for the end of the one that holds this host, of whose facts the newest are in *facts then; and, where there is

@@ -6,14 +6,14 @@
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
 
-bool host_is_away(int error) {
+bool host_is_unreachable(int error) {
         return error == -EHOSTUNREACH || error == -ETIMEDOUT || error == -ECONNRESET || error == -EACCES ||
                error == -ENOPKG;
 }
 
 /* ---- the list ---- */
 
-int away_read_list(const Work *w, json_t **ret, char **reterr) {
+int lost_host_read_list(const Work *w, json_t **ret, char **reterr) {
         _cleanup_free_ char *path = format("%s/" JOB_LOST_HOSTS_FILE, w->dir);
         int r = json_file_read(path, ret, reterr);
 
@@ -23,7 +23,7 @@ int away_read_list(const Work *w, json_t **ret, char **reterr) {
         return *ret ? 0 : -ENOMEM;
 }
 
-int away_write_list(const Work *w, const json_t *list, char **reterr) {
+int lost_host_write_list(const Work *w, const json_t *list, char **reterr) {
         _cleanup_free_ char *path = format("%s/" JOB_LOST_HOSTS_FILE, w->dir);
         int r;
 
@@ -33,17 +33,17 @@ int away_write_list(const Work *w, const json_t *list, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path ?: JOB_LOST_HOSTS_FILE, strerror(-r)) : 0;
 }
 
-bool away_is_listed(Work *w, const json_t *list, const Host *h) {
+bool lost_host_is_listed(Work *w, const json_t *list, const Host *h) {
         return !(h->leaves && work_replaces_in_place(w)) && json_has_string(list, h->address);
 }
 
-int away_leave_out(Work *w, Host *h, const char *why, char **reterr) {
+int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
         _cleanup_json_ json_t *list = NULL;
-        int r = away_read_list(w, &list, reterr);
+        int r = lost_host_read_list(w, &list, reterr);
 
-        if (r >= 0 && !away_is_listed(w, list, h))
+        if (r >= 0 && !lost_host_is_listed(w, list, h))
                 r = json_array_append_new(list, json_string(h->address)) < 0 ? -ENOMEM
-                                                                             : away_write_list(w, list, reterr);
+                                                                             : lost_host_write_list(w, list, reterr);
         if (r < 0)
                 return r;
         h->lost = true;
@@ -59,22 +59,22 @@ int away_leave_out(Work *w, Host *h, const char *why, char **reterr) {
 static bool answers(Work *w, Host *h) {
         _cleanup_json_ json_t *records = NULL;
 
-        return !host_is_away(host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL));
+        return !host_is_unreachable(host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL));
 }
 
-int away_recall(Work *w, const char *address, char **reterr) {
+int lost_host_recall(Work *w, const char *address, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array();
-        int r = still ? away_read_list(w, &list, reterr) : -ENOMEM;
+        int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
         bool found = false;
 
         FOREACH_PLANNED (h, w) {
-                bool asked = streq(h->address, address), gone = h->leaves && !h->member;
+                bool asked = streq(h->address, address), removed = h->leaves && !h->member;
 
-                if (r < 0 || h->this_host || (gone && work_replaces_in_place(w)) ||
-                    (!asked && !away_is_listed(w, list, h)))
+                if (r < 0 || h->this_host || (removed && work_replaces_in_place(w)) ||
+                    (!asked && !lost_host_is_listed(w, list, h)))
                         continue;
                 found = found || asked;
-                h->lost = gone || !answers(w, h); /* what has left the cluster is not asked for any more */
+                h->lost = removed || !answers(w, h); /* what has left the cluster is not asked for any more */
                 if (h->lost && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
                 else if (!h->lost && asked)
@@ -84,20 +84,20 @@ int away_recall(Work *w, const char *address, char **reterr) {
         if (r >= 0 && address && !found)
                 r = fail(reterr, -EINVAL, "%s is no other host of job %s; see: dhetcd show %s", address, w->job,
                          w->job);
-        return r < 0 || json_equal(list, still) ? r : away_write_list(w, still, reterr);
+        return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
 }
 
-bool away_give_up(void *world) {
+bool lost_host_give_up(void *world) {
         bool given_up = false;
         Work *w = world;
 
         FOREACH_HOST (h, w)
-                if (h->away && h->joins > 0 && !h->undone && !answers(w, h)) /* it may only have been slow */
-                        given_up = away_leave_out(w, h, NULL, NULL) >= 0 || given_up;
+                if (h->unreachable && h->joins > 0 && !h->undone && !answers(w, h)) /* it may only have been slow */
+                        given_up = lost_host_leave_out(w, h, NULL, NULL) >= 0 || given_up;
         return given_up;
 }
 
-char *away_missing(Work *w) {
+char *lost_host_missing(Work *w) {
         FOREACH_NEW (h, w)
                 if (h->lost)
                         return format("%s has become a voting member, and does not answer since. Bring it back, or "
@@ -106,7 +106,7 @@ char *away_missing(Work *w) {
         return NULL;
 }
 
-bool away_is_expected(const char *job) {
+bool lost_host_is_expected(const char *job) {
         _cleanup_free_ char *path =
                 job_id_is_valid(job) ? format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, job) : NULL;
 

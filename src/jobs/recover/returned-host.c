@@ -8,7 +8,7 @@
 #include "jobs/remove/remove.h"
 #include "lost-host.h"
 
-static bool is_member(const EtcdMembers *members, const char *peer_urls) {
+static bool is_in_member_list(const EtcdMembers *members, const char *peer_urls) {
         _cleanup_free_ char *copy = strdup(peer_urls ?: "");
         char *rest = copy, *url;
 
@@ -28,11 +28,11 @@ static int is_removed(Work *w, Host *h, char **reterr) {
                 r = cluster_members(w, &members, reterr);
         if (r < 0)
                 return r;
-        return streq(facts.cluster_id, w->cluster_id) && !is_member(members, h->peer_url) &&
-               !is_member(members, facts.config.initial_advertise_peer_urls);
+        return streq(facts.cluster_id, w->cluster_id) && !is_in_member_list(members, h->peer_url) &&
+               !is_in_member_list(members, facts.config.initial_advertise_peer_urls);
 }
 
-/* As follow(). It is looked at once more when nobody else can add it. */
+/* As follow_outcome(). It is looked at once more when nobody else can add it. */
 static int follow_removal(Work *w, Host *h, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
         int r = is_removed(w, h, reterr), removed;
@@ -54,7 +54,7 @@ static int follow_removal(Work *w, Host *h, char **reterr) {
 }
 
 /* 1: it has the job's end now. 0: nothing of the job is there, as it was installed anew. */
-static int follow(Work *w, Host *h, bool back, char **reterr) {
+static int follow_outcome(Work *w, Host *h, bool back, char **reterr) {
         _cleanup_json_ json_t *records = NULL;
         int r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, reterr);
 
@@ -71,29 +71,29 @@ static int follow(Work *w, Host *h, bool back, char **reterr) {
         return r < 0 ? r : 1;
 }
 
-int away_follow(Work *w, char **reterr) {
+int lost_host_follow(Work *w, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array(), *records = NULL;
         int r = still ? txn_log_read(w->dir, &records, NULL, reterr) : -ENOMEM;
         TxnState state = txn_state_of(records);
         bool back = state == TXN_ROLLED_BACK || !txn_was_committed(records);
 
         if (r >= 0)
-                r = away_read_list(w, &list, reterr);
+                r = lost_host_read_list(w, &list, reterr);
         FOREACH_PLANNED (h, w) {
                 _cleanup_free_ char *why = NULL;
                 int k;
 
-                if (r < 0 || !away_is_listed(w, list, h))
+                if (r < 0 || !lost_host_is_listed(w, list, h))
                         continue;
-                k = follow(w, h, back, &why);
+                k = follow_outcome(w, h, back, &why);
                 if (k > 0)
                         work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h,
                                    "%s is back, and was brought to the end that job %s had elsewhere: %s", h->address,
                                    w->job, txn_state_to_string(state));
-                else if (k < 0 && !host_is_away(k))
+                else if (k < 0 && !host_is_unreachable(k))
                         work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, k));
                 if (k < 0 && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
         }
-        return r < 0 || json_equal(list, still) ? r : away_write_list(w, still, reterr);
+        return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
 }

@@ -13,7 +13,7 @@
 #include "jobs/steps.h"
 #include "undo-job.h"
 
-static int check_host(Work *w, const Host *h, bool force, char **reterr) {
+static int check_host_revertible(Work *w, const Host *h, bool force, char **reterr) {
         _cleanup_strv_ char **differences = NULL;
         _cleanup_free_ char *list = NULL;
         int r = host_compare(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &differences, reterr);
@@ -35,7 +35,7 @@ static int trust_present_authorities(Work *w, char **reterr) {
         return r < 0 ? r : preflight_seed_trust(w, &facts, reterr);
 }
 
-static int check(Work *w, bool force, char **reterr) {
+static int check_revertible(Work *w, bool force, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
@@ -51,7 +51,7 @@ static int check(Work *w, bool force, char **reterr) {
                         r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
         FOREACH_HOST (h, w)
                 if (r >= 0)
-                        r = check_host(w, h, force, reterr);
+                        r = check_host_revertible(w, h, force, reterr);
         return r;
 }
 
@@ -75,35 +75,35 @@ static int insist_on_release(Work *w, const TxnLimits *limits, char **reterr) {
         }
 }
 
-int work_end_look(Work *w, const TxnLimits *limits, const char *why, char **reterr) {
-        _cleanup_free_ char *held = NULL;
-        int r = insist_on_release(w, limits, &held);
+int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, char **reterr) {
+        _cleanup_free_ char *release_error = NULL;
+        int r = insist_on_release(w, limits, &release_error);
 
         if (r == -ESHUTDOWN || r == -ESTALE)
-                return fail(reterr, r, "%s", error_text(held, r));
+                return fail(reterr, r, "%s", error_text(release_error, r));
         if (r < 0)
-                return txn_end(w->transaction, TXN_STUCK, error_text(held, r), reterr);
+                return txn_end(w->transaction, TXN_STUCK, error_text(release_error, r), reterr);
         return txn_refuse_revert(w->transaction, why, reterr);
 }
 
-int work_recover_look(Work *w, const TxnLimits *limits, char **reterr) {
-        int r = work_end_look(w, limits, "the worker ended while it checked whether the job can be rolled back",
-                              reterr);
+int work_recover_revert_check(Work *w, const TxnLimits *limits, char **reterr) {
+        int r = work_end_revert_check(w, limits, "the worker ended while it checked whether the job can be rolled back",
+                                      reterr);
 
         return r != 0 ? r : TXN_SUCCEEDED;
 }
 
 int work_check_revert(Work *w, bool force, char **reterr) {
-        int r = txn_look(w->transaction, reterr);
+        int r = txn_begin_revert_check(w->transaction, reterr);
 
         if (r < 0)
                 return r;
         FAILPOINT("revert", "probe", "begun");
-        w->revert = REVERT_LOOKS;
+        w->revert = REVERT_CHECKING;
         r = lock_hosts(w, w->wait_timeout, reterr);
         FAILPOINT("revert", "probe", "locked");
         if (r >= 0)
-                r = check(w, force, reterr);
+                r = check_revertible(w, force, reterr);
         FAILPOINT("revert", "probe", "done");
         if (r < 0)
                 return r;

@@ -19,13 +19,13 @@ typedef struct Takeover {
         char *outcome; /* NULL: it has not ended there yet */
 } Takeover;
 
-static void takeover_done(Takeover *t) {
+static void followed_takeover_done(Takeover *t) {
         free(t->by);
         free(t->outcome);
         *t = (Takeover){};
 }
 
-static int keep(char **where, const char *text) {
+static int store_string(char **where, const char *text) {
         free(*where);
         *where = strdup(text);
         return *where ? 0 : -ENOMEM;
@@ -54,7 +54,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
                         continue;
                 r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, &why);
                 if (r < 0) {
-                        if (keep(&silent, error_text(why, r)) < 0)
+                        if (store_string(&silent, error_text(why, r)) < 0)
                                 return -ENOMEM;
                         continue;
                 }
@@ -62,9 +62,9 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
                 outcome = by ? NULL : json_get_string(records, "outcome");
                 by = by ?: json_get_string(records, "by");
                 if (by && !streq(by, own)) {
-                        r = keep(&t->by, by);
+                        r = store_string(&t->by, by);
                         if (r >= 0 && outcome)
-                                return keep(&t->outcome, outcome);
+                                return store_string(&t->outcome, outcome);
                         if (r < 0)
                                 return r;
                 }
@@ -78,7 +78,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
 }
 
 int takeover_was_lost(Work *w) {
-        _cleanup_(takeover_done) Takeover t = {};
+        _cleanup_(followed_takeover_done) Takeover t = {};
 
         return ask_others(w, &t, NULL) >= 0 && t.by;
 }
@@ -138,7 +138,7 @@ static int end_here(Work *w, const Takeover *t, char **reterr) {
 }
 
 static int follow_once(Work *w, char **reterr) {
-        _cleanup_(takeover_done) Takeover t = {};
+        _cleanup_(followed_takeover_done) Takeover t = {};
         int r = ask_others(w, &t, reterr);
 
         if (r < 0 || !t.by)

@@ -15,7 +15,7 @@
 #include "undo-job.h"
 
 /* -EPERM: the job's host is not gone. One whose etcd answers is alive, whatever ssh says. */
-static int check_gone(Work *w, Host *former, char **reterr) {
+static int check_unreachable(Work *w, Host *former, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *why = NULL;
         _cleanup_json_ json_t *records = NULL;
@@ -97,7 +97,7 @@ static int take_over_once(Work *w, char **reterr) {
         FAILPOINT("takeover", "fence", "before-intent");
         /* Once it is fenced it may come back: it waits for the outcome. */
         if (r >= 0 && !txn_recall(w->transaction, "fencing")) {
-                r = check_gone(w, former, reterr);
+                r = check_unreachable(w, former, reterr);
                 if (r >= 0)
                         r = txn_remember(w->transaction, "fencing", json_true(), reterr);
         }

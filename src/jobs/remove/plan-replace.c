@@ -64,7 +64,7 @@ static int remove_dead_apply(void *world, char **reterr) {
 
         if (r >= 0)
                 r = undo_remove_node(w, old, /* insist= */ true, reterr);
-        return r < 0 || work_replaces_in_place(w) ? r : away_leave_out(w, old, NULL, reterr);
+        return r < 0 || work_replaces_in_place(w) ? r : lost_host_leave_out(w, old, NULL, reterr);
 }
 
 const Step step_remove_dead = {

@@ -86,7 +86,7 @@ static int remove_stop_apply(void *world, char **reterr) {
         Work *w = world;
         Host *target = work_old_member(w);
 
-        return target->lost ? away_leave_out(w, target, NULL, reterr)
+        return target->lost ? lost_host_leave_out(w, target, NULL, reterr)
                             : on_hosts(w, is_target, remove_stop_host, reterr);
 }
 

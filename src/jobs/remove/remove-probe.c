@@ -82,7 +82,7 @@ static int find_size(Work *w) {
 
 /* ---- the hosts ---- */
 
-static int ask_host(Work *w, Host *h, char **reterr) {
+static int query_removal_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *why = NULL;
         int r = host_describe(h->client, CALL_TIMEOUT, &h->facts, &why);
 
@@ -96,9 +96,9 @@ static int ask_host(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-static int look_at_hosts(Work *w, char **reterr) {
+static int probe_hosts(Work *w, char **reterr) {
         Host *target = work_old_member(w);
-        int r = on_hosts(w, NULL, ask_host, reterr);
+        int r = on_hosts(w, NULL, query_removal_host, reterr);
 
         FOREACH_HOST (h, w)
                 if (r >= 0 && !w->cluster_id && h != target && h->facts.cluster_id)
@@ -136,7 +136,7 @@ static int remove_probe_apply(void *world, char **reterr) {
         if (r >= 0)
                 r = work_open_etcd(w, reterr); /* now it knows the voters */
         if (r >= 0)
-                r = look_at_hosts(w, reterr);
+                r = probe_hosts(w, reterr);
         if (r >= 0)
                 r = remove_check_quorum(w, reterr);
         if (r >= 0)

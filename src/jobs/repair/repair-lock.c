@@ -7,7 +7,7 @@
 #include "jobs/steps.h"
 #include "repair.h"
 
-static int lock_host(Work *w, Host *h, json_t *plan, char **reterr) {
+static int lock_host_for_repair(Work *w, Host *h, json_t *plan, char **reterr) {
         const json_t *left = json_object_get(repair_find(w, "lock-left", h->address), "fix");
         int r = host_lock(h->client, w->job, work_this_host(w)->address,
                           json_pack("{sO ss*}", "plan", plan, "instead_of", json_get_string(left, "job")), CALL_TIMEOUT,
@@ -27,7 +27,7 @@ static int repair_lock_apply(void *world, char **reterr) {
         FOREACH_HOST (h, w)
                 if (r >= 0) {
                         h->asked_lock = true;
-                        r = lock_host(w, h, plan, reterr);
+                        r = lock_host_for_repair(w, h, plan, reterr);
                 }
         return r;
 }

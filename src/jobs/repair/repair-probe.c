@@ -84,7 +84,7 @@ static void forget_own_job(Work *w) {
                         (void) json_array_remove(jobs, i - 1);
 }
 
-static int save(Work *w, const json_t *facts, json_t *repairs, char **reterr) {
+static int save_repair_plan(Work *w, const json_t *facts, json_t *repairs, char **reterr) {
         int r;
 
         w->cluster_id = strdup(work_this_host(w)->facts.cluster_id ?: "-");
@@ -117,7 +117,7 @@ static int repair_probe_apply(void *world, char **reterr) {
                 return -ENOMEM;
         if (json_array_size(repairs) == 0)
                 return fail(reterr, -ENODATA, "nothing was found that is safe to fix; see: dhetcd doctor");
-        return save(w, facts, repairs, reterr);
+        return save_repair_plan(w, facts, repairs, reterr);
 }
 
 const Step step_repair_probe = {

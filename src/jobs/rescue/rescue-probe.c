@@ -76,7 +76,7 @@ static int check_data_is_inside(const Work *w, const HostFacts *facts, char **re
         return 0;
 }
 
-static int check_host(const Work *w, const HostFacts *facts, char **reterr) {
+static int check_rescue_host(const Work *w, const HostFacts *facts, char **reterr) {
         const char *coordinator = facts->lock.job;
 
         if (!streq(facts->unit.load_state, "loaded"))
@@ -96,7 +96,7 @@ static int check_host(const Work *w, const HostFacts *facts, char **reterr) {
 }
 
 /* All that it advertises: without its ID, as this host itself answers at each. */
-static int add_own(Work *w, RescueView *v, const char *address, char **reterr) {
+static int add_own_member(Work *w, RescueView *v, const char *address, char **reterr) {
         _cleanup_free_ char *made = address_url(address, DH_ETCD_CLIENT_PORT);
         const HostFacts *f = &v->facts;
 
@@ -177,7 +177,7 @@ static json_t *plan_of_job(const RescueView *v) {
         return v->facts.lock.job ? host_plan_read(v->facts.lock.job) : NULL;
 }
 
-static const json_t *hosts_of(const json_t *plan) {
+static const json_t *hosts_of_plan(const json_t *plan) {
         return json_object_get(json_object_get(plan, "plan"), "hosts");
 }
 
@@ -188,7 +188,7 @@ static int voters_of_job(Work *w, RescueView *v, char **reterr) {
         json_t *host;
         size_t i;
 
-        json_array_foreach (hosts_of(plan), i, host) {
+        json_array_foreach (hosts_of_plan(plan), i, host) {
                 const char *peer_url = json_get_string(host, "peer_url"),
                            *client_url = json_get_string(host, "client_url");
                 int r = 0;
@@ -223,7 +223,7 @@ static int find_voters(Work *w, RescueView *v, char **reterr) {
         return r < 0 ? r : voters_of_job(w, v, reterr);
 }
 
-static int add_once(json_t *lost, const char *address) {
+static int add_lost_address(json_t *lost, const char *address) {
         return json_has_string(lost, address) ? 0 : json_array_append_new(lost, json_string(address));
 }
 
@@ -235,11 +235,11 @@ static int remember_lost(Work *w, const RescueView *v, char **reterr) {
         size_t i;
 
         for (i = 0; i < v->quorum.n; i++)
-                if (!streq(v->quorum.voters[i].address, own) && add_once(lost, v->quorum.voters[i].address) < 0)
+                if (!streq(v->quorum.voters[i].address, own) && add_lost_address(lost, v->quorum.voters[i].address) < 0)
                         return -ENOMEM;
-        json_array_foreach (hosts_of(plan), i, host) {
+        json_array_foreach (hosts_of_plan(plan), i, host) {
                 address = json_get_string(host, "address");
-                if (address && !streq(address, own) && add_once(lost, address) < 0)
+                if (address && !streq(address, own) && add_lost_address(lost, address) < 0)
                         return -ENOMEM;
         }
         return lost ? txn_remember(w->transaction, "lost", json_incref(lost), reterr) : -ENOMEM;
@@ -310,13 +310,13 @@ static int view(Work *w, RescueView *v, char **reterr) {
 
         r = check_config(&v->facts, address, reterr);
         if (r >= 0)
-                r = check_host(w, &v->facts, reterr);
+                r = check_rescue_host(w, &v->facts, reterr);
         if (r >= 0)
                 r = preflight_seed_trust(w, &v->facts, reterr);
         if (r >= 0)
                 r = work_open_etcd(w, reterr);
         if (r >= 0)
-                r = add_own(w, v, address, reterr);
+                r = add_own_member(w, v, address, reterr);
         if (r >= 0)
                 r = find_voters(w, v, reterr);
         if (r >= 0)
@@ -326,7 +326,7 @@ static int view(Work *w, RescueView *v, char **reterr) {
         return r < 0 ? r : check_disk(v, reterr);
 }
 
-static int save(Work *w, const RescueView *v, char **reterr) {
+static int save_rescue_plan(Work *w, const RescueView *v, char **reterr) {
         int r;
 
         w->cluster_id = strdup(v->facts.cluster_id ?: "unknown");
@@ -357,11 +357,11 @@ static int rescue_probe_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        rescue_tell_plan(w, &v);
+        rescue_report_plan(w, &v);
         if (!w->rescue.confirmed)
                 return fail(reterr, -ECANCELED, "this was only the plan. To do it, and to lose what it says: %s",
                             command ?: "dhetcd rescue --yes-i-lose-quorum");
-        return save(w, &v, reterr);
+        return save_rescue_plan(w, &v, reterr);
 }
 
 const Step step_rescue_probe = {

@@ -29,7 +29,7 @@ static const char *when(uint64_t usec, char ret[static 64]) {
         return ret;
 }
 
-static void tell_found(Work *w, const RescueView *v) {
+static void report_found(Work *w, const RescueView *v) {
         const HostFacts *f = &v->facts;
         char text[64];
 
@@ -49,7 +49,7 @@ static void tell_found(Work *w, const RescueView *v) {
                 line(w, "Found: no job of this host has a snapshot that is whole.");
 }
 
-static void tell_work(Work *w, const RescueView *v) {
+static void report_work(Work *w, const RescueView *v) {
         const char *path = v->facts.data_directory.path ?: "the data directory";
 
         line(w, "It would stop %s and keep %s as %s.dhetcd-%s.rescue-data.", DH_ETCD_UNIT, path, path, w->job);
@@ -64,7 +64,7 @@ static void tell_work(Work *w, const RescueView *v) {
                      "and once more without.");
 }
 
-static void tell_loss(Work *w, const RescueView *v) {
+static void report_loss(Work *w, const RescueView *v) {
         char text[64];
 
         if (v->chosen.path)
@@ -83,10 +83,10 @@ static void tell_loss(Work *w, const RescueView *v) {
                              v->quorum.voters[i].address);
 }
 
-void rescue_tell_plan(Work *w, const RescueView *v) {
-        tell_found(w, v);
-        tell_work(w, v);
-        tell_loss(w, v);
+void rescue_report_plan(Work *w, const RescueView *v) {
+        report_found(w, v);
+        report_work(w, v);
+        report_loss(w, v);
 }
 
 char *rescue_command(const Work *w) {
@@ -94,7 +94,7 @@ char *rescue_command(const Work *w) {
                       w->rescue.snapshot ?: "", w->rescue.job ? " " : "", w->rescue.job ?: "");
 }
 
-void rescue_tell_next(Work *w) {
+void rescue_report_next(Work *w) {
         _cleanup_free_ char *unlock = NULL;
         json_t *lost;
         size_t i;

@@ -20,7 +20,7 @@ void rescue_snapshot_done(RescueSnapshot *s) {
 /* ---- finding ---- */
 
 /* What the log of a job tells of its snapshot: 1, or 0 where it has none any more. */
-static int look_into(const char *job, RescueSnapshot *ret) {
+static int read_job_snapshot(const char *job, RescueSnapshot *ret) {
         _cleanup_free_ char *dir = format("%s/%s", DHETCD_JOBS_DIR, job), *path = NULL;
         _cleanup_json_ json_t *records = NULL;
         json_t *record;
@@ -53,7 +53,7 @@ static int look_into(const char *job, RescueSnapshot *ret) {
 /* Its snapshot in *newest, where it has one that is newer. */
 static int compare_with(const char *job, RescueSnapshot *newest) {
         _cleanup_(rescue_snapshot_done) RescueSnapshot s = {};
-        int r = look_into(job, &s);
+        int r = read_job_snapshot(job, &s);
 
         if (r > 0 && (!newest->path || s.usec >= newest->usec)) {
                 rescue_snapshot_done(newest);

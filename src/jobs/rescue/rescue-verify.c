@@ -19,7 +19,7 @@ static int rescue_verify_apply(void *world, char **reterr) {
                 r = cluster_prove_write(w, own, reterr);
         if (r < 0)
                 return r;
-        rescue_tell_next(w);
+        rescue_report_next(w);
         return 0;
 }
 

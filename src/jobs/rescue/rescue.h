@@ -36,9 +36,9 @@ typedef struct RescueView {
 } RescueView;
 
 /* rescue-report.c: the plan, to the journal; what to do with the members that were lost. */
-void rescue_tell_plan(Work *w, const RescueView *v);
+void rescue_report_plan(Work *w, const RescueView *v);
 char *rescue_command(const Work *w); /* what really does it; caller frees */
-void rescue_tell_next(Work *w);
+void rescue_report_next(Work *w);
 
 /* rescue-alone.c: waits until this member answers a linearizable read as a cluster of one voter. 0, or why not. */
 int rescue_wait_alone(Work *w, uint64_t timeout, char **reterr) _must_check_;
