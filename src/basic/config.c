@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* One table of keys; inih splits the lines. Its handler is told no line numbers (they are a build option of the
+/* One table of keys; inih splits the lines. Its handler gets no line numbers (they are a build option of the
  * library), so the reader below counts them; it also refuses what inih would silently take for something else: indented
  * lines, which it appends to the key above, and lines longer than its buffer, which it would cut in two. */
 

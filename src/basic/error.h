@@ -18,8 +18,8 @@ int fail(char **reterr, int error, const char *format, ...) _printf_(3, 4);
 /* Puts "context: " in front of the text in *reterr (strerror(error) where there is none) and returns `error`. */
 int fail_prefix(char **reterr, int error, const char *format, ...) _printf_(3, 4);
 
-/* Of several things that are tried though others failed: `first` is what came of those before, `error` of this one,
- * with its text in `why`. Returns the first error, and adds the text to *reterr unless it says so already. */
+/* Collects the errors of independent attempts: `first` is the result so far, `error` and `why` are this attempt's.
+ * Returns the first error, and appends the text to *reterr unless it is there already. */
 int fail_also(char **reterr, int first, int error, const char *why);
 
 /* For messages: `text`, or strerror(error) where it is NULL. Borrowed, never NULL. */

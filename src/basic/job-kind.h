@@ -32,7 +32,7 @@ typedef struct JobTraits {
         const char *job_did; /* how a job ended well, "added to the etcd cluster" */
 } JobTraits;
 
-/* Never NULL. */
+/* Returns the traits of a job kind; never NULL. */
 const JobTraits *job_traits(JobKind kind);
 
 /* _JOB_KIND_INVALID for what is not known, and for NULL. */

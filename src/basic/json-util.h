@@ -38,7 +38,7 @@ static inline bool json_has_string(const json_t *array, const char *s) {
         return false;
 }
 
-/* The strings of an array, joined; what is none is "?". Owned, NULL out of memory. */
+/* Joins the strings of an array, with "?" for other values. Caller frees; NULL on OOM. */
 static inline char *json_join(const json_t *array, const char *separator) {
         _cleanup_strv_ char **all = NULL;
 

@@ -17,7 +17,7 @@ static inline bool streq(const char *a, const char *b) {
         return a == b || (a && b && strcmp(a, b) == 0);
 }
 
-/* Owned; NULL for NULL, and out of memory. */
+/* Returns a copy that the caller frees; NULL for NULL, and on OOM. */
 static inline char *copy_or_null(const char *s) {
         return s ? strdup(s) : NULL;
 }
@@ -65,7 +65,8 @@ const char *text_short(char ret[static SHORT_SIZE], const char *s);
  * names with -EINVAL; -EADDRNOTAVAIL for 0.0.0.0, ::, loopback and multicast, which can be no host's. */
 int address_check(const char *s) _must_check_;
 
-/* Those of this machine's own interfaces, loopback too; and whether one is among them: > 0 yes, 0 no. */
+/* List the addresses of this machine's interfaces, loopback included, and check whether an address is among them (> 0
+ * if so, 0 if not). */
 int address_list(char ***ret) _must_check_;
 int address_is_local(const char *s) _must_check_;
 /* Which of this host's addresses the host at `to` sees. Sends nothing. */
@@ -91,5 +92,5 @@ uint64_t now_real(void);
 #define USEC_PER_SEC ((uint64_t) 1000000)
 #define USEC_PER_MSEC ((uint64_t) 1000)
 
-/* "850ms", "12s", "3min 20s" */
+/* Formats a duration: "850ms", "12s", "3min 20s". */
 void span_to_string(uint64_t usec, char ret[static 32]);

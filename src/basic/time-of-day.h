@@ -9,5 +9,5 @@
  * `text`, "HH:MM" or "HH:MM:SS". -EINVAL for anything else. */
 int time_of_day_after(const char *text, uint64_t from, uint64_t *ret) _must_check_;
 
-/* What it shows then (CLOCK_REALTIME): "02:05:10", with the date where that is not today. Caller frees; or NULL. */
+/* Formats a CLOCK_REALTIME time as "02:05:10", with the date unless it is today. Caller frees; NULL on failure. */
 char *time_of_day_to_string(uint64_t usec);

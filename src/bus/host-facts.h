@@ -70,7 +70,7 @@ typedef struct HostFacts {
         const json_t *authority_files;   /* as certificates */
 } HostFacts;
 
-/* Takes the answer; whatever it has, the facts are usable. */
+/* Takes ownership of the answer and reads the facts from it. They are usable whatever it contains. */
 void host_facts_read(json_t *answer, HostFacts *ret);
 void host_facts_done(HostFacts *f);
 

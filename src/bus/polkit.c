@@ -2,7 +2,7 @@
 
 /* A question to polkit keeps the message it is about. When the answer comes the handler runs again on the message from
  * its beginning and calls polkit_check() again, which then finds the answer. The subject is the sender's name on the
- * bus: a process id could be another process' by the time polkit looks at it. */
+ * bus: a process id could be another process' by the time polkit checks it. */
 
 #include "polkit.h"
 
@@ -84,7 +84,8 @@ int polkit_caller_uid(sd_bus_message *m, uid_t *ret) {
         return sd_bus_creds_get_euid(creds, ret);
 }
 
-/* What /proc says of the sender's process. Asked for one by one: what cannot be told must not hide the other. */
+/* Returns what /proc says of the sender's process. Fields are queried one by one, so that a missing one does not hide
+ * another. */
 static sd_bus_creds *ask_creds(const Question *q, uint64_t what) {
         sd_bus_creds *creds = NULL;
 

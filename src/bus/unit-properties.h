@@ -19,7 +19,7 @@ typedef struct UnitProperties {
         int error; /* the first */
 } UnitProperties;
 
-/* In dhetcd.slice, and gone as soon as it has ended. */
+/* Begins the properties of a unit that runs in dhetcd.slice and is unloaded as soon as it has ended. */
 int unit_properties_open(sd_bus *bus, const char *unit, const char *description, UnitProperties *ret) _must_check_;
 
 /* `type` and what follows as for sd_bus_message_append(). */
@@ -28,13 +28,13 @@ void unit_property_command(UnitProperties *p, const char *name,
                            char *const *const *argvs);                       /* a(sasb), NULL at the end */
 void unit_property_log_fields(UnitProperties *p, const char *const *fields); /* "NAME=VALUE", NULL at the end */
 
-/* All else of the host is read-only. NULL: nothing can be written. */
+/* Sets the writable paths (NULL: none); the rest of the host is read-only. */
 void unit_property_writable(UnitProperties *p, char *const *paths);
 
-/* So that every line of the unit is found by the job: its step's. No MESSAGE_ID: newer versions of systemd give these
- * fields to their own lines on the unit as well, which have one. */
+/* Adds the step's journal fields to every line of the unit, so that it is found by job. No MESSAGE_ID: newer versions
+ * of systemd give these fields to their own lines on the unit as well, which have one. */
 void unit_property_step_fields(UnitProperties *p, const char *job, const char *step, const char *host,
                                const char *unit);
 
-/* Takes the message, complete. */
+/* Completes the message and passes it to the caller. */
 int unit_properties_close(UnitProperties *p, sd_bus_message **ret) _must_check_;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What systemd is asked to do, and the wait for its end. To wait, the bus must be attached to an event loop that nobody
- * else runs meanwhile. A job that ended is not a healthy service: who needs that looks at the service itself. */
+/* Sends requests to systemd and waits for their end. To wait, the bus must be attached to an event loop that nobody
+ * else runs meanwhile. A finished job does not imply a healthy service: callers check that themselves. */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -10,7 +10,7 @@
 
 #include "basic/cleanup.h"
 
-/* What systemd answers, without a wait for what comes of it. -EEXIST where a transient unit's name is taken. *ret may
+/* Calls systemd without waiting for the resulting job. Returns -EEXIST where a transient unit's name is taken. *ret may
  * be NULL. */
 int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, sd_bus_message **ret,
               char **reterr) _must_check_;
@@ -24,7 +24,7 @@ int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeo
 /* StartUnit, StopUnit or RestartUnit, mode "replace". */
 int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, char **reterr) _must_check_;
 
-/* Waits for a job of systemd's that is there already; -ENXIO where it is gone. */
+/* Waits for an existing systemd job. Returns -ENXIO if it no longer exists. */
 int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, char **reterr) _must_check_;
 
 /* EnableUnitFiles or DisableUnitFiles, then Reload. */

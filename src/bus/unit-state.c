@@ -100,8 +100,8 @@ static int query_systemd(sd_bus *bus, const char *path, const char *interface, c
         return r < 0 ? r : sd_bus_call(bus, call, QUERY_TIMEOUT, reterr, ret);
 }
 
-/* All properties, for which systemd looks on disk where the unit is not loaded; and the state of its unit file, which
- * it keeps from before in the property of that name. An error there means that there is no such file. */
+/* Reads all properties (systemd loads the unit from disk if needed), and queries the unit file's state separately,
+ * since the property of that name may be stale. An error from that query means that there is no unit file. */
 int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *properties = NULL, *file = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error e = SD_BUS_ERROR_NULL;

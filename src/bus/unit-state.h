@@ -24,10 +24,10 @@ typedef struct UnitState {
 
 void unit_state_done(UnitState *s);
 
-/* Whether it runs, or is about to. */
+/* Returns whether the unit is running or about to. */
 bool unit_runs(const UnitState *s);
-/* Also while it is stopping. */
+/* Like unit_runs(), but also true while the unit is stopping. */
 bool unit_has_processes(const UnitState *s);
 
-/* Blocks for at most 20 s. */
+/* Reads the unit's state from systemd. Blocks for at most 20 s. */
 int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) _must_check_;

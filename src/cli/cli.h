@@ -56,7 +56,8 @@ typedef struct Args {
 
 extern Args args;
 
-/* options.c: fills `args` in; then, whether the verb takes all that was given. A failure has been said. Exit codes. */
+/* options.c: fill in `args`, and check that the verb accepts all given options. Both print failures and return an exit
+ * code. */
 int options_parse(int argc, char **argv);
 int options_check(const char *verb);
 
@@ -84,22 +85,22 @@ int verb_remove(int argc, char **argv);
 int verb_replace(int argc, char **argv);
 int verb_backup(int argc, char **argv);
 
-/* client.c: org.dhetcd1.Manager of this host. A failure has been said on standard error and is an exit code. */
+/* client.c: org.dhetcd1.Manager of this host. These print failures to standard error and return an exit code. */
 int client_open(sd_bus **ret);
 int client_connect(sd_bus **ret); /* the same, silent, as an errno */
 int client_check_host(void);      /* what -H names; an exit code */
-/* The first two, with somebody to ask for passwords. */
+/* Opens the bus, starts the password agent, and creates a method call. */
 int client_begin(const char *method, sd_bus **ret_bus, sd_bus_message **ret_call);
 int client_new_call(sd_bus *bus, const char *method, sd_bus_message **ret);
 int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret);
 int client_list_jobs(sd_bus *bus, json_t **ret); /* an array, as "dhetcd list --json=" has it */
 int client_get_job(sd_bus *bus, const char *job, json_t **ret);
-/* What GetChanges returns of what client_get_job() gave; NULL where this user may not know it. */
+/* Returns GetChanges for a job from client_get_job(); NULL if this user is not authorized. */
 json_t *client_get_changes(sd_bus *bus, const json_t *job);
-/* … whose answer is a string, which the caller frees; and a JSON object in one. */
+/* Send a call whose answer is a string, or a JSON object in a string. Caller frees. */
 int client_call_string(sd_bus *bus, sd_bus_message *call, char **ret);
 int client_call_json(sd_bus *bus, sd_bus_message *call, json_t **ret);
-/* … of a method that takes nothing, or one string. */
+/* Calls a method that takes no argument or one string, and parses its JSON answer. */
 int client_ask(sd_bus *bus, const char *method, const char *argument, json_t **ret);
 /* Sets an option of the request; takes the value, a string or a boolean. */
 void request_set(const char *name, json_t *value);
@@ -124,15 +125,15 @@ int state_exit_code(const char *state);                 /* -1 where a job has no
 #define TIME_CLOCK "%H:%M:%S"
 char *time_to_string(uint64_t usec, const char *how);
 int print_json(const json_t *v); /* as --json= says; an exit code */
-/* An object of one member. */
+/* Prints a JSON object with one string member. */
 int print_json_string(const char *key, const char *value);
 /* Whether the person at the terminal types "yes". */
 bool asked_yes(const char *question);
-/* What cannot be reverted: with --yes, or when the person at the terminal agrees to it, EXIT_DONE. */
+/* Confirms an irreversible action. Returns EXIT_DONE with --yes, or if the user at the terminal agrees. */
 int confirm(const char *what);
 /* Prints text from elsewhere without its control characters; a unified diff of it with colours. */
 void print_clean(FILE *f, const char *text);
 void print_diff(const char *diff);
-/* Text between tags or in a quoted attribute; control characters become spaces. */
+/* Escapes text for use between tags or in a quoted attribute; control characters become spaces. */
 void html_escape(FILE *f, const char *text);
 int client_fail(int error); /* reports an errno, and returns the exit code for it */

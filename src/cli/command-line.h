@@ -61,7 +61,7 @@ typedef struct Option {
 
 extern const Option options[]; /* the last has no name */
 
-/* Whether a word is one of those, which spaces separate. */
+/* Returns whether a word is in a space-separated list. */
 bool has_word(const char *words, const char *word);
 
 /* The next option on the command line, by getopt_long(3): 1, with its value in `optarg`; 0 after the last one;

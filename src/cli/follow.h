@@ -14,13 +14,14 @@ typedef enum FollowMode {
         FOLLOW_SILENT, /* the same; with --json the caller reports its end */
 } FollowMode;
 
-/* `since`: lines from then on (CLOCK_REALTIME). Returns the exit code that goes with the job's end. */
+/* Follows a job, showing its lines from `since` (CLOCK_REALTIME) on. Returns the exit code for its outcome. */
 int follow_job(const char *job, uint64_t since, FollowMode mode);
 
-/* SIGINT and SIGTERM wait for follow_job(), which heeds them: for who asks for a job that they cancel. */
+/* Blocks SIGINT and SIGTERM until follow_job() handles them. Call it before requesting a job that they should
+ * cancel. */
 void follow_block_signals(sigset_t *ret_before);
 
-/* Sends the call, which answers with a job, and stays with that; with --no-block it is only named. */
+/* Sends a call that returns a job, and follows the job; with --no-block, only names it. */
 int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since);
 /* The same with StartJob, from `args`; verb-start.c. */
 int start_job(sd_bus *bus, const char *kind, char **nodes);

@@ -5,7 +5,7 @@
 
 #include "basic/json-util.h"
 
-/* Calls `on_field` for each that is known: "Requested by", "alice". */
+/* Calls `on_field` for each known field of a job: "Requested by", "alice". */
 typedef void (*JobField)(void *userdata, const char *name, const char *value);
 void job_fields(const json_t *job, JobField on_field, void *userdata);
 

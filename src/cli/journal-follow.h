@@ -23,7 +23,7 @@ typedef void (*JournalCallback)(void *userdata, const JournalLine *line);
 
 typedef struct JournalFollow JournalFollow;
 
-/* From `since` (CLOCK_REALTIME) on. */
+/* Starts following the journal from `since` (CLOCK_REALTIME) on. */
 int journal_follow_new(const char *job, uint64_t since, JournalCallback callback, void *userdata,
                        JournalFollow **ret) _must_check_;
 JournalFollow *journal_follow_free(JournalFollow *f);

@@ -13,7 +13,7 @@ Live *live_new(const char *job); /* NULL on OOM */
 Live *live_free(Live *l);
 DEFINE_CLEANUP(Live *, live_free)
 
-/* The job has ended: its time stands still until it goes on after all. */
+/* Stops the clock when the job has ended, until it resumes, if ever. */
 void live_end(Live *l, uint64_t usec);
 
 void live_feed(Live *l, const JournalLine *line);
@@ -21,6 +21,6 @@ void live_feed(Live *l, const JournalLine *line);
 /* What the job does now, as the daemon says: shown where that is not the newest line. */
 void live_status(Live *l, const char *text);
 
-/* At most `height` lines (3 or more) of at most `width` columns, each ended by a newline; `now` is CLOCK_REALTIME.
- * Colours where descriptor `fd` has them. NULL on OOM. */
+/* Returns at most `height` lines (3 or more) of at most `width` columns, each ended by a newline; `now` is
+ * CLOCK_REALTIME. Colours where descriptor `fd` has them. NULL on OOM. */
 char *live_draw(const Live *l, size_t width, size_t height, uint64_t now, int fd);

@@ -8,7 +8,7 @@
  * when all that may ask or wait is done. Once is enough; without a pager nothing happens. */
 void pager_open(void);
 
-/* Waits until the reader has seen enough. Before the end of main(). */
+/* Waits for the pager to exit. Call it before main() returns. */
 void pager_close(void);
 
 /* The terminal behind `fd`: another descriptor where a pager has taken its place. */

@@ -21,18 +21,19 @@ typedef struct Column {
         Colour colour; /* of cells that are no word with a colour of its own (word_colour()) */
 } Column;
 
-/* `width` 0: as wide as it is. Colours go where descriptor `fd` has them. */
+/* Prints the table; `width` 0 means unlimited. Uses colours if descriptor `fd` supports them. */
 int table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, int fd, size_t width,
                 bool legend) _must_check_;
 
-/* On standard output, as the options say; an exit code. */
+/* Prints the table to standard output as the options say. Returns an exit code. */
 int table_show(const Column *columns, size_t n, const json_t *rows);
 
 size_t text_width(const char *text); /* columns on a terminal, of UTF-8 */
-/* At most `width` columns of it, with "…" where something was cut, without control characters; NULL on OOM. */
+/* Returns at most `width` columns of the text, with "…" where something was cut, without control characters; NULL on
+ * OOM. */
 char *text_cut(const char *text, size_t width);
 
-/* "12.3M" */
+/* Formats a size, such as "12.3M". */
 void bytes_to_string(uint64_t bytes, char ret[static 16]);
 
 /* "[#####     ]  48%", `width` columns; UTF-8 blocks where `blocks`. */

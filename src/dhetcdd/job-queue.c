@@ -13,7 +13,7 @@ void job_queue_done(JobQueue *q) {
         *q = (JobQueue){};
 }
 
-/* Two jobs of one microsecond are told apart by their ids, so that a restart finds the same order. */
+/* Two jobs of one microsecond are ordered by their ids, so that a restart finds the same order. */
 static bool goes_before(const Job *a, const Job *b) {
         return a->queued_usec != b->queued_usec ? a->queued_usec < b->queued_usec : strcmp(a->id, b->id) < 0;
 }

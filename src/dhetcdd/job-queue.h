@@ -18,7 +18,7 @@ void job_queue_done(JobQueue *q);
 
 /* Takes the job over on success. -EEXIST: the id is known; -EXFULL: JOB_QUEUE_OPEN_MAX jobs are open. */
 int job_queue_add(JobQueue *q, Job *j) _must_check_;
-/* The same, of what is on disk: however many there are, they are open. */
+/* Like job_queue_add() for a job read from disk, without the limit on open jobs. */
 int job_queue_load(JobQueue *q, Job *j) _must_check_;
 void job_queue_remove(JobQueue *q, Job *j); /* and frees it */
 
@@ -31,7 +31,7 @@ Job *job_queue_running(const JobQueue *q);
 /* What to work on now: a running job (a restarted daemon finds one), else the first that waits. NULL: nothing. */
 Job *job_queue_next(const JobQueue *q);
 
-/* 0: runs, or has ended; from 1: its place among those that wait. */
+/* Returns the job's position among the waiting ones, from 1; 0 if it runs or has ended. */
 unsigned job_queue_position(const JobQueue *q, const Job *j);
 
 /* The first waiting job whose time to wait is over; NULL where none. *ret_next (may be NULL) is when the next one will

@@ -164,7 +164,7 @@ int job_from_json(const json_t *v, Job **ret, char **reterr) {
         return 0;
 }
 
-/* There before the job is, and gone after it has ended. */
+/* The marker is created before the job is written, and removed after the job has ended. */
 static int mark_open(const Job *j, const char *dir, bool open) {
         _cleanup_free_ char *path = format("%s/open", dir);
         int r;

@@ -69,21 +69,21 @@ DEFINE_CLEANUP(Job *, job_free)
 
 int job_set_text(Job *j, const char *text) _must_check_;
 
-/* -EBADMSG where it is no list of 1 to JOB_NODES_MAX addresses. */
+/* Parses a list of 1 to JOB_NODES_MAX addresses. Returns -EBADMSG for anything else. */
 int job_nodes_from_json(const json_t *array, char ***ret) _must_check_;
 json_t *job_to_json(const Job *j); /* NULL on OOM */
 int job_from_json(const json_t *v, Job **ret, char **reterr) _must_check_;
 
-/* JOBS-DIR/ID/job.json, its directory made when it is not there. As long as the job has not ended for good, JOBS-
- * DIR/ID/open is there too: dhetcd-recover.service has something to do. */
+/* Writes JOBS-DIR/ID/job.json, creating the directory. Until the job has ended for good, JOBS-DIR/ID/open exists too,
+ * so that dhetcd-recover.service runs. */
 int job_save(const Job *j, const char *jobs_dir, char **reterr) _must_check_;
 int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) _must_check_;
 
-/* What a crash leaves: "open" of a job that has ended; and what was made for one that was never written, of which
- * nothing can have been begun. 1: removed. */
+/* Remove what a crash leaves: the "open" marker of an ended job, and the files of a job that was never written and so
+ * never begun. Return 1 if something was removed. */
 int job_unmark(const Job *j, const char *jobs_dir) _must_check_;
 int job_remove_untaken(const char *jobs_dir, const char *id) _must_check_;
-/* With all that is in its directory. Of a job that has ended the record goes last, of one that was refused first. */
+/* Removes the job's directory. The record is removed last for a job that has ended, first for a refused one. */
 int job_remove(const char *jobs_dir, const char *id) _must_check_;
 int job_remove_refused(const char *jobs_dir, const char *id) _must_check_;
 
@@ -92,8 +92,8 @@ void job_failpoints(FILE *out);
 
 char *job_dir(const Job *j, const char *jobs_dir); /* caller frees */
 
-/* What its log records; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's sentence or
- * NULL. A log that cannot be read is the error, with its text in *reterr. */
+/* Reads the state from the job's log; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's
+ * sentence or NULL. A log that cannot be read is the error, with its text in *reterr. */
 int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, char **reterr) _must_check_;
 
 /* Returns the name of its worker's unit; NULL on OOM. */

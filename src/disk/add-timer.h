@@ -2,9 +2,9 @@
 #pragma once
 
 /* A schedule is dhetcd-add@NODE.timer with a drop-in, DIR/dhetcd-add@NODE.timer.d/50-schedule.conf, which has the date,
- * and, as a comment, what is asked for then:
+ * and, as a comment, the request:
  *
- *   {"nodes": [NODE, …], "options": {…}, "on": DATE, "until": "05:00" or "", "uid": who asked for it}
+ *   {"nodes": [NODE, …], "options": {…}, "on": DATE, "until": "05:00" or "", "uid": who requested it}
  *
  * NODE is the first of its nodes. */
 
@@ -14,13 +14,13 @@
 
 char *add_timer_name(const char *node);
 
-/* What may stand behind OnCalendar=, as far as it can be told without systemd: nothing that ends the line or expands.
- */
+/* Returns whether the text is safe after OnCalendar=: nothing in it ends the line or expands. Only systemd can check
+ * the rest. */
 bool add_timer_takes(const char *on);
 
 int add_timer_write(const char *dir, const char *node, const json_t *schedule, char **reterr) _must_check_;
-/* 0 also where there is none. An operator's own drop-ins stay. */
+/* Removes a schedule, keeping the operator's own drop-ins. Returns 0 also if there is none. */
 int add_timer_remove(const char *dir, const char *node, char **reterr) _must_check_;
 
-/* All schedules; one that is damaged has its node alone, and no date that add_timer_takes(). NULL on OOM. */
+/* Returns all schedules, or NULL on OOM. A damaged one has only its node, and no valid date. */
 json_t *add_timers_read(const char *dir);

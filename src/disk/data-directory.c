@@ -232,7 +232,7 @@ static int make_empty(const Paths *paths, DataDirectoryState now, char **reterr)
                         return r;
         }
 
-        /* Its owner and mode are those of what was there last; where nothing tells, those of the parent. */
+        /* It gets the owner and mode of the last directory in its place or, if unknown, those of the parent. */
         r = failed_paths(paths, &last, &unused, reterr);
         if (r < 0)
                 return r;

@@ -7,12 +7,12 @@
 
 #include "basic/cleanup.h"
 
-/* With a copy of the directory `from`: files and directories, with owner, mode and time of change. -ELOOP where a
- * symbolic link is in it. */
+/* Fills the data directory with a copy of the directory `from`: files and directories, with owner, mode and time of
+ * change. -ELOOP where a symbolic link is in it. */
 int data_fill_copy(const char *path, const char *from, char **reterr) _must_check_;
 
-/* With what a program makes, which is given "--data-dir DIRECTORY" as well. All of it belongs to uid:gid. */
+/* Fills the data directory by running a program with "--data-dir DIRECTORY" added. The result belongs to uid:gid. */
 int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, char **reterr) _must_check_;
 
-/* Frees the room that a call took which was killed before its end. */
+/* Frees the disk space left in use by a call that was killed. */
 void data_fill_forget(const char *path);

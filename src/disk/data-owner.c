@@ -34,7 +34,7 @@ static int visit_entries(Walk *w, int fd, const char *path, unsigned depth) {
         return r;
 }
 
-/* What goes away while it is looked at, as etcd's temporary files do, was not there. */
+/* Entries that vanish during the walk, as etcd's temporary files do, are skipped. */
 static int visit(Walk *w, int at, const char *name, const char *path, unsigned depth) {
         _cleanup_close_ int fd = openat(at, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
         struct stat st;

@@ -13,6 +13,6 @@
  * return ends the walk. */
 typedef int (*DataOwnerEach)(int fd, const char *path, const struct stat *st, void *userdata);
 
-/* The directory and all below it, on its file system only, following no symlink. 0, also where it is not there; -E2BIG
- * for more than DATA_OWNER_ENTRIES_MAX entries. */
+/* Visits the directory and all below it, on its file system only, following no symlink. Returns 0, also where it is not
+ * there; -E2BIG for more than DATA_OWNER_ENTRIES_MAX entries. */
 int data_owner_each(const char *path, DataOwnerEach each, void *userdata, char **reterr) _must_check_;

@@ -6,9 +6,9 @@
 
 #include "data-place.h"
 
-/* The data directory without symlinks: a plain path below DH_ETCD_DATA_ROOT, or below `elsewhere` (root's configuration; may
- * be NULL). A symlink that root made may lead anywhere but into the system, one of somebody else is -EPERM. Caller
- * frees. */
+/* Resolves the data directory to a path without symlinks: a plain path below DH_ETCD_DATA_ROOT, or below `elsewhere`
+ * (root's configuration; may be NULL). A symlink that root made may lead anywhere but into the system, one of somebody
+ * else is -EPERM. Caller frees. */
 int data_path_find(const char *path, const char *elsewhere, char **ret, char **reterr) _must_check_;
 
 /* The same, with what dhetcd.conf says. */

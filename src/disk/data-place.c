@@ -159,7 +159,7 @@ static bool holds_only_what_was_moved_aside(const char *path) {
         return any;
 }
 
-/* Where it holds others, what they are is told of each of them. */
+/* If it contains data directories, the state of each is reported separately. */
 static DataDirectoryState state_in(const json_t *place) {
         DataDirectoryState state = (DataDirectoryState) json_get_integer(place, "state", DATA_DIRECTORY_ABSENT);
 

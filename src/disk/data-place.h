@@ -14,7 +14,7 @@ typedef struct DataPlace {
         char path[DATA_PATH_LENGTH_MAX + 1], parent[DATA_PATH_LENGTH_MAX + 1];
 } DataPlace;
 
-/* A plain absolute path, at least two deep. A symlink that root made is followed, another one is -EPERM. */
+/* Resolves a plain absolute path, at least two deep. A symlink that root made is followed, another one is -EPERM. */
 int data_place_find(const char *path, DataPlace *ret, char **reterr) _must_check_;
 
 /* Whether a directory, without links, is the vendor's own for etcd's data: then it is etcd's, too. Not where root's
@@ -29,7 +29,7 @@ int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, ch
  * holds data directories and is none itself. */
 json_t *data_place_inspect(const char *path, bool parent);
 
-/* Makes it what it was: one that was not there is removed while it is empty, an empty one is made again, owner and mode
+/* Restores the place: one that was not there is removed while it is empty, an empty one is made again, owner and mode
  * are set. What is in it is never touched. 1 when anything was changed. */
 int data_place_restore(const json_t *was, char **reterr) _must_check_;
 

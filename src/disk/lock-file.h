@@ -16,7 +16,7 @@ typedef struct HostLock {
 } HostLock;
 
 void host_lock_done(HostLock *lock);
-int host_lock_read(HostLock *ret, char **reterr) _must_check_; /* 1 held, 0 not */
+int host_lock_read(HostLock *ret, char **reterr) _must_check_; /* 1 if locked, 0 if not */
 
 /* The host's copy of a job's plan, from which another host can end the job. Caller frees; NULL on OOM. */
 char *host_plan_path(const char *job);

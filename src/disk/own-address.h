@@ -3,7 +3,7 @@
 
 #include "basic/json-util.h"
 
-/* This host's addresses, all that others could use; never NULL but on OOM. */
+/* Returns all addresses of this host that other hosts could use; NULL on OOM. */
 json_t *host_addresses(void);
 
 /* This host as the others call it: its peer address, else its first address, else its name. Never NULL. */

@@ -110,7 +110,7 @@ int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t t
 
 /* Streams a snapshot to `path` (temporary beside it, fsync, rename, fsync of the parent; mode 0600) in constant memory.
  * The trailing SHA-256 is verified over what was written (-EBADMSG). `timeout` bounds the time without progress.
- * `progress` (may be NULL) is told bytes so far and bytes still to come. */
+ * `progress` (may be NULL) receives bytes so far and bytes still to come. */
 typedef struct EtcdSnapshot {
         uint64_t bytes;  /* of the file, with the 32 of its hash */
         char sha256[65]; /* of the database part, hexadecimal */
@@ -120,12 +120,12 @@ typedef int (*EtcdProgress)(uint64_t done, uint64_t remaining, void *userdata);
 int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, EtcdProgress progress,
                   void *userdata, EtcdSnapshot *ret, char **reterr) _must_check_;
 
-/* A key that exists, to look for later: its name in hexadecimal, and the revision that it was seen at. Its value is not
- * read. *ret_key NULL: the database has none. */
+/* Finds an existing key to check later. Returns its name in hexadecimal and the revision at which it was seen; its
+ * value is not read. *ret_key is NULL if the database has no keys. */
 int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret_key, int64_t *ret_revision,
                   char **reterr) _must_check_;
-/* Whether the data still has it at that revision, whatever became of the key since: 1, also where the revision was
- * compacted meanwhile; 0: this is other data, or older. */
+/* Checks that the key existed at that revision. Returns 1 if so, or if the revision was compacted; 0 if the data is
+ * different or older. */
 int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t revision, uint64_t timeout,
                  char **reterr) _must_check_;
 

@@ -76,16 +76,16 @@ static inline void etcd_message_freep(void *p) {
 
 /* The channel of an endpoint; of several URLs, the one that answers as this member is searched, until the deadline. */
 int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret, char **reterr) _must_check_;
-/* A call to it failed: the next one searches anew. */
+/* Notes that a call to the endpoint failed, so that the next one searches its URLs again. */
 void etcd_channel_failed(EtcdClient *c, const char *endpoint);
 int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char **reterr) _must_check_;
 void etcd_route_done(EtcdRoute *route);
 void etcd_routes_free(EtcdClient *c);
 
-/* Text of etcd's that we keep: printable ASCII, at most `max` bytes. */
+/* Returns whether a text from etcd is printable ASCII of at most `max` bytes. */
 bool etcd_text_ok(const char *s, size_t max);
 
-/* -EPROTO, with endpoint, call, and what the answer lacks. */
+/* Returns -EPROTO, with a message naming the endpoint, the call, and what the answer lacks. */
 int etcd_malformed(const char *endpoint, const char *method, const char *what, char **reterr) _must_check_;
 
 #define ETCD_CLUSTER "etcdserverpb.Cluster/"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a member tells about itself, and a key that is written, read, and deleted. */
+/* What a member reports about itself, and a key that is written, read, and deleted. */
 
 #include "etcd-internal.h"
 

@@ -32,7 +32,8 @@ typedef struct GrpcError {
         bool auth_off;        /* the cluster has authentication off */
 } GrpcError;
 
-/* Never NULL, and its error never 0 or more, whatever the status: 0 here is a mistake of the caller. */
+/* Maps a gRPC status to an error. Never returns NULL; the errno is always negative, even for status 0, which callers
+ * should not pass. */
 const GrpcError *grpc_error_lookup(unsigned code, const char *message);
 
 /* Copies text that came over the network for a log: printable ASCII stays, control characters go, other bytes become

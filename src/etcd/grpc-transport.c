@@ -296,7 +296,7 @@ int curl_error_to_errno(CURLcode code, long os_errno, const char *text) {
         }
 }
 
-/* " after 3071 ms": else the same failure would be told anew with each try. */
+/* Removes " after 3071 ms", or the same failure would be logged again with each try. */
 static void drop_duration(char *text) {
         char *at = strstr(text, " after ");
         size_t digits = at ? strspn(at + 7, "0123456789") : 0;

@@ -32,5 +32,5 @@ void grpc_channel_disconnect(GrpcChannel *ch);
 
 uint64_t deadline_after(uint64_t usec); /* from now; does not overflow */
 
-/* What a failed transfer means: curl's code, the errno it saw (or 0), and its text. Never 0 or more. */
+/* Maps curl's code, the errno it saw (or 0) and its text to a negative errno. */
 int curl_error_to_errno(CURLcode code, long os_errno, const char *text);

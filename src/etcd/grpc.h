@@ -46,8 +46,8 @@ typedef struct GrpcStatus {
         uint64_t messages; /* that were handed over before */
 } GrpcStatus;
 
-/* 0: gRPC was spoken, and *ret says with what result: code 0 after exactly one message (or a stream of any number).
- * Else the errors of etcd-client.h, or the handler's own, and *reterr. */
+/* Makes a call. Returns 0 if the server answered in gRPC, with its status in *ret: code 0 after exactly one message (or
+ * a stream of any number). Otherwise returns an error of etcd-client.h or of the handler, and sets *reterr. */
 int grpc_call(GrpcChannel *ch, const GrpcCall *call, GrpcStatus *ret, char **reterr) _must_check_;
 
 /* One GET of at most GRPC_MESSAGE_SIZE_MAX bytes, NUL-terminated. 0 only for HTTP status 200; -ENODATA for 404. */
@@ -56,7 +56,7 @@ int grpc_get(GrpcChannel *ch, const char *path, uint64_t deadline, int cancel_fd
 
 const char *grpc_method_name(const char *method); /* after the slash */
 
-/* For a failure that is none in the end: forgets its text. */
+/* Discards the text of an error that turned out to be harmless. */
 static inline void grpc_clear_error(char **reterr) {
         if (reterr) {
                 free(*reterr);

@@ -15,12 +15,12 @@ typedef struct SnapshotSink {
         void *digest;
         uint8_t tail[DIGEST_SIZE]; /* the last bytes so far, not digested yet */
         size_t tail_size;
-        uint64_t bytes, on_its_way; /* written; of these, what the disk was told to begin with */
+        uint64_t bytes, on_its_way; /* bytes written; of these, bytes whose writeback was started */
 } SnapshotSink;
 
 int snapshot_sink_init(SnapshotSink *s, int fd) _must_check_;
 void snapshot_sink_done(SnapshotSink *s);
 int snapshot_sink_feed(SnapshotSink *s, const void *data, size_t size) _must_check_;
 
-/* -EBADMSG where the hash is missing or wrong. */
+/* Ends the stream. Returns -EBADMSG if its hash is missing or wrong. */
 int snapshot_sink_end(SnapshotSink *s, char ret_hex[static DIGEST_HEX_SIZE]) _must_check_;

@@ -18,5 +18,5 @@ typedef struct Command {
         bool network;
 } Command;
 
-/* Its output, of which the first size - 1 bytes are read, as a string. */
+/* Runs a command and stores the first size - 1 bytes of its output as a string. */
 int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) _must_check_;

@@ -34,7 +34,7 @@ typedef struct Call {
 HOST_PROCESS_METHODS(DECLARE)
 #undef DECLARE
 
-/* The same as a transient unit, and its answer. */
+/* Runs the call as a transient unit and returns its answer. */
 int call_run_unit(const Call *c, json_t **ret, char **reterr) _must_check_;
 
 static inline const char *call_string(const Call *c, const char *name) {
@@ -47,7 +47,7 @@ json_t *certificate_facts(const char *of_peers, const char *of_clients);
 
 char *call_snapshot(const Call *c, const char *step); /* its path; caller frees, NULL on OOM */
 
-/* What the job's calls keep in mind for their undo: host/JOB/notes/STEP.KIND. The first of a step counts. */
+/* Saves a note for the undo in host/JOB/notes/STEP.KIND. Only the first of a step counts. */
 int call_note(const Call *c, const char *kind, const json_t *note, char **reterr) _must_check_;
 /* Calls `work` for the note of each step; 1 where any of them returned 1. */
 int call_each_note(const Call *c, const char *kind,

@@ -7,16 +7,16 @@
 #include "disk/data-directory.h"
 #include "method.h"
 
-/* As they are now; `data_dir` is config.yaml's, or NULL. NULL on OOM. */
+/* Returns the current state of the places; `data_dir` is config.yaml's, or NULL. NULL on OOM. */
 json_t *places_inspect(const char *job, const char *data_dir);
 
 /* To be called before the data directory at `path`, without links, is made empty in this step. */
 int places_keep_data(const Call *c, const char *path, DataDirectoryState was, char **reterr) _must_check_;
 
-/* In this job: 1 or 0. */
+/* Returns 1 if this job has prepared a data directory, 0 if not. */
 int places_any_prepared(const Call *c, char **reterr) _must_check_;
 
-/* Makes them what they were: presence, owner, mode, and what was in a data directory that the job has prepared. etcd
+/* Restores the places: presence, owner, mode, and what was in a data directory that the job has prepared. etcd
  * must not run then. 1 when anything was changed. */
 int places_restore(const Call *c, const json_t *places, char **reterr) _must_check_;
 

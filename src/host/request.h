@@ -26,11 +26,12 @@ typedef struct MethodFiles {
 int method_files(const char *job, const char *step, const char *method, MethodFiles *ret) _must_check_;
 void method_files_done(MethodFiles *f);
 
-/* What a result says: its answer, or its error. */
+/* Extracts the answer or the error from a result. */
 int method_answer(const json_t *result, json_t **ret, char **reterr) _must_check_;
 /* How long the scripts and units of a request may take, in microseconds. */
 uint64_t method_timeout(const json_t *request);
 
-/* By a descriptor of a file; it is read from its beginning. -ENODATA where nothing was written. */
+/* Write to and read from a file descriptor. Reading starts at the beginning, and returns -ENODATA if nothing was
+ * written. */
 int method_write_fd(int fd, const json_t *v, char **reterr) _must_check_;
 int method_read_fd(int fd, json_t **ret, char **reterr) _must_check_;

@@ -86,7 +86,8 @@ static int add_snapshots(char ***list, const Call *c, char **reterr) {
         return r;
 }
 
-/* Where etcd's data was when the job began: config.yaml, which names it, may be as it was by now, or gone. */
+/* Adds where etcd's data was when the job began: config.yaml, which names it, may have been reverted or removed
+ * since. */
 static int add_places(char ***list, const Call *c) {
         _cleanup_json_ json_t *before = NULL;
         _cleanup_free_ char *first = NULL;
@@ -179,7 +180,7 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
 
 /* ---- all of it ---- */
 
-/* The files are those of the newest call of this method in this step, which may have been asked for something else. */
+/* The files are those of the newest call of this method in this step, which may have had a different request. */
 static bool is_same_request(const Call *c, const MethodFiles *files) {
         /* They say nothing of what is done. */
         static const char *const others[] = { "admin", "again", "by", "host", "timeout" };
@@ -194,7 +195,7 @@ static bool is_same_request(const Call *c, const MethodFiles *files) {
         return json_equal(before, now);
 }
 
-/* PID 1 may not have let go yet of one of that name that has ended. */
+/* PID 1 may not yet have unloaded an ended unit of the same name. */
 static int start_method_unit(const Call *c, const char *unit, char **ret_how, char **reterr) {
         for (unsigned i = 0;; i++) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;

@@ -107,7 +107,7 @@ static int explain_script_failure(const Call *c, const Script *s, const char *un
 
 /* ---- all of it ---- */
 
-/* Copies of what else the scripts may write, as dhetcd.conf says; they are thrown away with the others. An earlier
+/* Copies of what else the scripts may write, as dhetcd.conf says; they are discarded with the others. An earlier
  * script of the same call may have made some. */
 static int copy_more(const char *copies, char *const *paths, char **reterr) {
         _cleanup_strv_ char **missing = NULL;

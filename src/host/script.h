@@ -15,5 +15,5 @@ typedef struct Script {
         const char *writable;  /* without a stage: the directory of the host that it changes; else NULL */
 } Script;
 
-/* 0 where it ended with success. */
+/* Runs the script. Returns 0 if it succeeded. */
 int script_run(const Call *c, const Script *s, char **reterr) _must_check_;

@@ -175,7 +175,7 @@ void stage_log_kept(const Call *c, char *const *kept) {
 }
 
 /* An account that writes to its own files all the time cannot keep a job from its end: what the cluster needs of them
- * is looked at afterwards. */
+ * is checked afterwards. */
 static int replace_host_files(const Call *c, const char *snapshot, bool keep_others, char **reterr) {
         _cleanup_strv_ char **kept = NULL;
         int r = snapshot_change(snapshot, keep_others ? &kept : NULL, reterr);

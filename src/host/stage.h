@@ -21,13 +21,14 @@ typedef enum StageEnd {
         STAGE_CHECK,   /* nothing is kept; they could be replaced */
 } StageEnd;
 
-/* The number of files changed. Repeated after a crash it goes on from where it was. */
+/* Does the work on copies and applies the result to the host. Returns the number of files changed. Resumes if repeated
+ * after a crash. */
 int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) _must_check_;
 
-/* What an earlier step of the job has made and kept. 0 where there is nothing. */
+/* Applies the files that an earlier step of the job prepared. Returns 0 if there are none. */
 int stage_replace(const Call *c, const char *step, char **reterr) _must_check_;
 
-/* Tells of files that somebody else has changed, and that were left alone. */
+/* Logs the files that were left alone because somebody else has changed them. */
 void stage_log_kept(const Call *c, char *const *kept);
 
 /* Where the copy of a path of the host is, its links followed as the host would follow them. -ENOENT where it has none,

@@ -3,5 +3,5 @@
 
 #include "method.h"
 
-/* Ends what still runs here of the call's job, but not the call itself: it would go on changing what is put back. */
+/* Stops the job's other calls on this host, which would go on changing what is being rolled back. */
 int stop_calls(const Call *c, char **reterr) _must_check_;

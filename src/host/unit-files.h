@@ -9,5 +9,5 @@
 int unit_files_begin(const Call *c, char **reterr) _must_check_;
 int unit_files_end(const Call *c, char **reterr) _must_check_;
 
-/* For the undo: the steps that were killed. */
+/* Does the same, before an undo, for all steps that were killed. */
 int unit_files_end_all(const Call *c, char **reterr) _must_check_;

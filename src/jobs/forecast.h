@@ -14,7 +14,7 @@
 
 json_t *forecast_job(Work *w);
 
-/* What one step takes, about, in seconds. */
+/* Returns the estimated duration of a step in seconds. */
 unsigned forecast_seconds(Work *w, const Step *step);
 
 /* Appends to `list` what is known to go wrong with this version of etcd, as sentences. */

@@ -81,7 +81,8 @@ static int relay_host(Work *w, Host *h, char **reterr) {
         return r;
 }
 
-/* This host's journal has its own; one that is away while all is undone is asked once it is back. */
+/* This host's output is in its journal already. During a rollback, other hosts are queried only once they are
+ * undone. */
 static bool should_relay(const Work *w, const Host *h) {
         return !h->this_host && (!w->undoing || h->undone);
 }

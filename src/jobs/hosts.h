@@ -12,14 +12,14 @@ int skip_step(char **ret_why, const char *why);
  * of the job what does not change meanwhile; no transaction and no etcd client. */
 typedef int (*HostWork)(Work *w, Host *h, char **reterr);
 
-/* Does it to all hosts of which `wanted` (NULL: all) says so, at the same time. The first failure in the order of the
+/* Runs the function in parallel for all hosts that `wanted` selects (NULL: all). The first failure in the order of the
  * hosts is returned, with the texts of all, once all have ended. */
 int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) _must_check_;
 
-/* The host's facts as they are now, in h->facts. */
+/* Refreshes h->facts. */
 int describe_host(Work *w, Host *h, char **reterr) _must_check_;
 
-/* For on_hosts(). */
+/* Selects hosts for on_hosts(). */
 static inline bool is_member(const Work *w, const Host *h) {
         return h->member;
 }
@@ -27,7 +27,7 @@ static inline bool is_new(const Work *w, const Host *h) {
         return h->joins > 0;
 }
 
-/* A snapshot of the host before the present step. */
+/* Takes a snapshot of the host before the present step. */
 int snapshot_host(Work *w, Host *h, char **reterr) _must_check_;
 
 /* Saves the plan, and sends it to every host that the job has locked. */
@@ -36,6 +36,6 @@ int distribute_plan(Work *w, char **reterr) _must_check_;
 /* Whether a job about other hosts may have asked any of them for its lock. */
 bool others_were_asked(const Work *w);
 
-/* What the vendor's scripts of this job have printed on other hosts, into this host's journal, each once. It takes a
- * moment, as their journals may be late: it is done where the job waits for something else, and at its end. */
+/* Copies what the vendor's scripts of this job have printed on other hosts into this host's journal, each once. It
+ * takes a moment, as their journals may be late: it is done where the job waits for something else, and at its end. */
 void relay_scripts(Work *w);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A durable lock on every host, naming the job, so that two jobs never change one host, from wherever they were asked
- * for. Right after, the first snapshot of each host: what the undo brings back. */
+/* A durable lock on every host, naming the job, so that two jobs never change one host, wherever they were requested.
+ * Right after, the first snapshot of each host: what the undo restores. */
 
 #include "basic/error.h"
 #include "hosts.h"
@@ -56,7 +56,7 @@ int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
         return 0;
 }
 
-/* ---- what was looked at may be gone ---- */
+/* ---- the plan may be out of date ---- */
 
 static int ask_members(Work *w, void *userdata, char **reterr) {
         EtcdMembers **ret = userdata;
@@ -64,7 +64,8 @@ static int ask_members(Work *w, void *userdata, char **reterr) {
         return cluster_members(w, ret, reterr);
 }
 
-/* Nobody else changes the cluster from here on; a job that held the hosts before may have. 1, or 0 and why not. */
+/* A job that locked the hosts before this one may have changed the cluster. Returns 1 if it is as planned, else 0 with
+ * the reason. */
 static int is_as_planned(Work *w, char **ret_why, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r = cluster_persist(w, ask_members, &members, reterr);

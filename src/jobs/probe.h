@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Looks at the cluster, and at what a job would do, without changing anything on any host. */
+/* Probes the cluster, and what a job would do, without changing anything on any host. */
 
 #include "basic/json-util.h"
 #include "work.h"
 
-/* `request` is {"nodes": […], "options": {…}}; without nodes only the cluster is looked at. `dir` is an empty directory
+/* `request` is {"nodes": […], "options": {…}}; without nodes only the cluster is probed. `dir` is an empty directory
  * that nobody else uses. The answer is always an object:
  *
  *   {"cluster": {"members": […], …}}                             what was asked without nodes, or

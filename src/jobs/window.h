@@ -11,10 +11,10 @@
  * Microseconds. */
 uint64_t window_needed(Work *w, const char *step);
 
-/* -ETIME where that does not fit into what is left. */
+/* Returns -ETIME if the time needed exceeds the rest of the window. */
 int window_check(Work *w, const char *step, char **reterr) _must_check_;
 
-/* SIGTERM to this process at the window's end, as if the operator canceled then. */
+/* Schedules SIGTERM for this process at the window's end, as if the operator canceled then. */
 int window_arm(const Work *w) _must_check_;
 
 /* Why the transaction was canceled, as a sentence that the caller frees; NULL where it was not the window's end. */

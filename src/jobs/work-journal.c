@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a job tells: the journal, and the status line of its unit. */
+/* Where a job reports: the journal, and the status line of its unit. */
 
 #include <pthread.h>
 #include <stdarg.h>
@@ -11,7 +11,7 @@
 
 #define LOG_AGAIN_USEC (60 * USEC_PER_SEC)
 
-/* Of what a Work notes here: a thread for each host tells, too, see on_hosts(). */
+/* Protects the logging state of a Work: the per-host threads log too, see on_hosts(). */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* What the present step, or the whole job, adds; NULL where these are several. */
@@ -44,7 +44,7 @@ void work_event(Work *w, EventKind kind, int priority, const Host *h, const char
         va_end(ap);
         if (!w->warnings)
                 log_event(kind, priority, &context, "%s", text ?: fmt);
-        else if (kind == EVENT_WARNING) { /* a look: nothing happens that the journal could tell */
+        else if (kind == EVENT_WARNING) { /* a probe writes nothing to the journal */
                 pthread_mutex_lock(&lock);
                 (void) json_array_append_new(w->warnings, json_string(text ?: fmt));
                 pthread_mutex_unlock(&lock);
@@ -59,7 +59,7 @@ void work_status(const Work *w, const char *text) {
                                   w->step ? w->step->name : "start", text);
 }
 
-/* Whether the text was not told within a minute; from now on it was. */
+/* Returns whether the text was not logged within the last minute, and marks it as logged. */
 static bool is_due(Work *w, const char *text) {
         json_int_t now = (json_int_t) now_boot(), last;
         bool due;

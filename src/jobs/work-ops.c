@@ -97,7 +97,7 @@ static char *describe_phase(const Work *w, const TxnReport *report) {
         }
 }
 
-/* What a step that is tried again waits for is shown until it is done, or has something else to tell. */
+/* What a step that is tried again waits for is shown until it is done, or has something else to report. */
 static void show_step(Work *w, const TxnReport *report, const char *what) {
         bool waits = report->phase == TXN_PHASE_RETRY || report->phase == TXN_PHASE_UNDO_FAILED;
         _cleanup_free_ char *text = waits ? waiting_text(report->since, report->until, report->why) : NULL;
@@ -113,7 +113,7 @@ static void report(void *world, const TxnReport *report) {
         Work *w = world;
         int priority;
 
-        if (report->phase == TXN_PHASE_END) /* dhetcdd tells it */
+        if (report->phase == TXN_PHASE_END) /* dhetcdd logs it */
                 return;
         text = describe_phase(w, report);
         w->phase = phases[report->phase].phase;

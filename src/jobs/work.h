@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One job: the world in which its steps work. Made from what was asked for (jobs/JOB/job.json); the rest is found out
+/* One job: the world in which its steps work. Made from the request (jobs/JOB/job.json); the rest is found out
  * by the preflight, written to plan.json before anything is changed, and read from there when the job is recovered. */
 
 #include <stdbool.h>
@@ -40,10 +40,10 @@ typedef struct Host {
         bool leaves;                  /* the member that the job takes out */
         unsigned joins;               /* which of the job's nodes it is, from 1; 0: none */
         bool promoted;                /* one of the job's nodes, with a vote by now, as the newest member list said */
-        bool asked_lock;              /* it may be held by the job */
+        bool asked_lock;              /* it may be locked by the job */
         bool undone;                  /* nothing of the job is left there */
         bool unreachable;             /* it did not answer when it was last asked to do something */
-        bool lost;                    /* left out: taken over from, knows nothing of the job, or away for too long */
+        bool lost;                    /* left out: taken over from, knows nothing of the job, or long unreachable */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the preflight found it */
         HostAdmin admin;
@@ -53,7 +53,7 @@ typedef struct Host {
         HostClient *client; /* owned */
 } Host;
 
-typedef struct Rescue { /* what was asked for, where the job is a rescue */
+typedef struct Rescue { /* the request, if the job is a rescue */
         bool confirmed;
         char *job;      /* the stuck one that ends with it; NULL: none */
         char *snapshot; /* of a job, or a file; NULL: this member's own data */
@@ -72,7 +72,7 @@ typedef enum Revert {
 } Revert;
 
 typedef struct Work {
-        char *job; /* its ID; NULL: nothing but a look */
+        char *job; /* its ID; NULL for a probe */
         JobKind kind;
         char *dir;    /* jobs/JOB */
         char **nodes; /* in the order in which they are added */
@@ -94,7 +94,7 @@ typedef struct Work {
         char *taken_over_from; /* the job's host, where this is not it; NULL otherwise */
 
         json_t *shared_settings; /* {KEY: s} of config.yaml: what is equal on all members; or NULL; owned */
-        json_t *warnings;        /* of a look, which writes nothing to the journal; else NULL; owned */
+        json_t *warnings;        /* of a probe, which writes nothing to the journal; else NULL; owned */
         uint64_t db_size;        /* bytes of the largest member's database, as the preflight found it */
         uint64_t copy_rate;      /* how fast they were read, bytes a second; 0: not known yet */
 
@@ -107,7 +107,7 @@ typedef struct Work {
         bool undoing;        /* the whole job */
         uint64_t step_begun; /* CLOCK_BOOTTIME */
         json_t *logged;      /* {TEXT: CLOCK_BOOTTIME} of what may be said again and again; owned */
-        char *waits_for;     /* the text of work_waits(), first told at waits_since; owned */
+        char *waits_for;     /* the text of work_waits(), first logged at waits_since; owned */
         uint64_t waits_since;
         int cancel_fd; /* readable: the operator wants it back; -1: too late */
 } Work;
@@ -117,10 +117,11 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) _must_c
 Work *work_free(Work *w);
 DEFINE_CLEANUP(Work *, work_free)
 
-/* No job: only to look. `request` is {"nodes": […], "options": {…}}, `dir` is where it may keep files. */
+/* Creates a Work for a probe, without a job. `request` is {"nodes": […], "options": {…}}, `dir` is where it may keep
+ * files. */
 int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) _must_check_;
 
-/* The plan on disk. -ENOENT where the job never came so far. */
+/* Save and load the plan. Loading returns -ENOENT if the job never saved one. */
 int work_save_plan(Work *w, char **reterr) _must_check_;
 int work_load_plan(Work *w, char **reterr) _must_check_;
 
@@ -141,7 +142,7 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
                   const char *client_url, uint64_t member_id, Host **ret) _must_check_;
 
 void work_drop_last_host(Work *w); /* takes the newest one off again */
-/* This host, where it is neither a member nor new: by the address that the others see. */
+/* Adds this host, if it is neither a member nor new, under the address that the others see. */
 int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reterr) _must_check_;
 
 Host *work_node(Work *w); /* the one that the present step is for; NULL where it is for the job */
@@ -150,9 +151,9 @@ Host *work_find_member(Work *w, uint64_t member_id);
 size_t work_members(const Work *w); /* voters before the job */
 size_t work_members_after(const Work *w);
 
-/* The member that the job removes. Until it is gone it counts as one, unless it has no vote. */
+/* Returns the member that the job removes. Until its removal it counts as a member, unless it has no vote. */
 Host *work_old_member(Work *w);
-/* Whether a new node has its address: then it has no host of its own any more. */
+/* Returns whether a new node has the old member's address, in which case that member has no host of its own. */
 bool work_replaces_in_place(Work *w);
 
 /* All of the plan; with the others below, only those that are not lost. */
@@ -171,7 +172,7 @@ bool work_replaces_in_place(Work *w);
         FOREACH_HOST (h, w)                                                                                            \
                 if (h->member || h->promoted)
 
-/* Whether the step means the host with these bits. */
+/* Returns whether these bits of the step select the host. */
 bool work_concerns(const Step *step, unsigned bits, const Host *h);
 static inline bool work_changes(const Step *step, const Host *h) {
         return work_concerns(step, step->changes, h);
@@ -181,7 +182,7 @@ static inline bool work_changes(const Step *step, const Host *h) {
  * them. Caller frees; NULL on OOM. */
 char *work_initial_cluster(const Work *w, const Host *newest);
 
-/* The package, once it is generated: root's alone. Caller frees. */
+/* Returns the path of the generated package, which only root may read. Caller frees. */
 char *work_package_path(const Work *w);
 
 /* The CA certificates the worker trusts: DIR/trust.pem, durable. Adding some reconnects the client. */
@@ -191,13 +192,13 @@ char *work_trust_path(const Work *w);
 /* (Re)makes the etcd client with the root client's user and password. */
 int work_open_etcd(Work *w, char **reterr) _must_check_;
 
-/* ---- telling ---- */
+/* ---- reporting ---- */
 
 EventContext work_context(const Work *w, const Host *h); /* of the present step; borrowed */
 void work_event(Work *w, EventKind kind, int priority, const Host *h, const char *format, ...) _printf_(5, 6);
-/* A line of the present step in the journal. With `repeats`, the same text has a line a minute. */
+/* Logs a line for the current step. With `repeats`, the same text is logged at most once a minute. */
 void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text);
-/* Progress of the present step, once a minute where the text is the same. */
+/* Logs progress of the present step, once a minute where the text is the same. */
 void work_progress(Work *w, const char *format, ...) _printf_(2, 3);
 /* The same, about one host (may be NULL), and how far what takes long has come. */
 typedef struct Progress {
@@ -207,9 +208,9 @@ typedef struct Progress {
         const char *unit;           /* the systemd unit it is about, or NULL */
 } Progress;
 void work_progress_of(Work *w, const Host *h, const Progress *progress, const char *format, ...) _printf_(4, 5);
-/* The same of what holds the job up, until CLOCK_BOOTTIME shows `until` at the latest. */
+/* Logs what the job is waiting for; `until` (CLOCK_BOOTTIME) is the deadline. */
 void work_waits(Work *w, uint64_t until, const char *why);
-/* The status line alone. */
+/* Sets the status line without logging. */
 void work_status(const Work *w, const char *text);
 void work_host_unreachable(void *world, const char *address, uint64_t until); /* for host_client_on_unreachable() */
 /* "waiting since 02:05:10, until 02:10:10: …", both CLOCK_BOOTTIME. Caller frees; NULL on OOM. */

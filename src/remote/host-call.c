@@ -278,7 +278,7 @@ static int send_call(HostClient *h, const Call *call, uint64_t deadline, sd_bus_
         return host_connection_call(h->connection, m, deadline, h->cancel_fd, ret);
 }
 
-/* The daemon at the other end went away before it answered; the bus starts it again. */
+/* The daemon at the other end exited before it answered; the bus starts it again. */
 static bool daemon_has_exited(const sd_bus_message *answer) {
         const sd_bus_error *e = sd_bus_message_get_error((sd_bus_message *) answer);
 
@@ -288,7 +288,7 @@ static bool daemon_has_exited(const sd_bus_message *answer) {
 typedef struct Tries {
         unsigned daemon_exited;
         bool lost;
-        uint64_t until; /* the host may be away: now_boot() */
+        uint64_t until; /* until when the host may be unreachable, as now_boot() */
 } Tries;
 
 static bool may_return(HostClient *h) {

@@ -6,10 +6,10 @@
 
 #include "host-client.h"
 
-/* `request` is an object, and is taken; "by" is added to it where host_client_set_coordinator() said who works on the jobs.
- * *ret (may be NULL) is the answer, an object. Fails as host-client.h says. */
+/* Calls a method of the host. Takes ownership of the object `request`, and adds "by" to it if a coordinator is set.
+ * *ret (may be NULL) is the answer, an object. Errors are as in host-client.h. */
 int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
                      char **reterr) _must_check_;
 
-/* An answer that does not read as it should. */
+/* Returns the error for a malformed answer. */
 int host_client_bad_answer(const HostClient *h, const char *method, char **reterr);

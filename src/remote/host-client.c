@@ -39,7 +39,7 @@ static int read_string_list(const HostClient *h, const char *method, const json_
         return 0;
 }
 
-/* ---- looking ---- */
+/* ---- inspecting ---- */
 
 int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
         json_t *answer = NULL;

@@ -4,10 +4,10 @@
 /* A host as the worker sees it: one connection to the dhetcdd there (the local system bus, or one ssh connection that
  * carries D-Bus: systemd-stdio-bridge), and the methods of org.dhetcd1.Host as typed calls.
  *
- * Every mutating method takes (job, step) and is idempotent by them: the host remembers durably what it did and what
- * it answered, and a repeated call gives the same answer. So where the connection is lost, a call is repeated on a new
- * one; for HOST_UNREACHABLE_SECONDS it is tried to make that, the last try to its own end. A job's name has 8 hexadecimal
- * digits.
+ * Every mutating method takes (job, step) and is idempotent by them: the host remembers durably what it did and what it
+ * answered, and a repeated call gives the same answer. So where the connection is lost, a call is repeated on a new
+ * one; connecting is retried for HOST_UNREACHABLE_SECONDS, and the last try runs to its end. A job's name has 8
+ * hexadecimal digits.
  *
  * Every call has a deadline in microseconds and ends early with -ECANCELED when the cancel descriptor becomes readable.
  * Failures: negative errno and *reterr beginning with the host's address. -EBUSY for DHETCD_ERROR_BUSY, -EINVAL for
@@ -47,7 +47,7 @@ void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on no
  * there again; in the thread of the call. */
 typedef void (*HostUnreachableHandler)(void *userdata, const char *address, uint64_t until);
 void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata);
-/* Who works on the jobs of the calls: where another does, they fail with -ESTALE. */
+/* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 
 /* Each call is a method of that name with one JSON object, whose members are named here as arguments, "job" and "step"
@@ -65,8 +65,8 @@ typedef struct HostAdmin {
 } HostAdmin;
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) _must_check_;
 
-/* Lock(job, coordinator, …): one durable lock a host, taken by one job, which may take it again. coordinator: the address of the
- * job's host. `options` (taken; NULL: none) may have
+/* Lock(job, coordinator, …): durably locks the host for one job, which may lock it again. `coordinator` is the
+ * address of the job's host. `options` (taken; NULL: none) may have
  *   "plan"        kept as host/JOB/plan.json, it is what another host needs to take the job over:
  *                 { "job": { "job", "kind", "nodes", "options", "uid", "user", "queued_usec" }, "plan": {…},
  *                   "authorities": PEM, "revert": b (it has succeeded, and is being rolled back) }
@@ -80,14 +80,14 @@ int host_lock(HostClient *h, const char *job, const char *coordinator, json_t *o
 int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) _must_check_;
 
 /* Recall(job) → what this host knows of a job:
- * { "known": bool (it has the plan), "job": bool (it is the job's own host), "lock": null | { "job", "coordinator" } (this
- *   job's or another's), "outcome": "succeeded"|"rolled-back"|null (once it has ended here), "by": s|null (who ended
- *   it) } */
+ * { "known": bool (it has the plan), "job": bool (it is the job's own host),
+ *   "lock": null | { "job", "coordinator" } (this job's or another's),
+ *   "outcome": "succeeded"|"rolled-back"|null (once it has ended here), "by": s|null (who ended it) } */
 int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
 
 /* TakeLock(job, from, coordinator) → known, locked, outcome, revert: what any of the lost hosts `from` has locked, or
- * nobody, is from now on locked by `coordinator`, and no other's calls are heeded. Not locked is a host that knows nothing
- * of the job (known: false), or where it has ended already; that is `outcome`. `revert` is the plan's. */
+ * nobody, is from now on locked by `coordinator`, and no other's calls are heeded. A host is not locked if it does not
+ * know the job (known: false), or if the job has ended there; that is `outcome`. `revert` is the plan's. */
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
                    json_t **ret, char **reterr) _must_check_;
 
@@ -101,8 +101,8 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
 /* Undo(job, step, timeout) → changed: what the job has changed of this host since its first snapshot is as it was:
  * files, whether dh-etcd runs and is enabled, and the directories of etcd's data: presence, owner, mode, and what was
  * moved aside (what etcd wrote meanwhile is moved aside in its turn, never deleted). A file that somebody else has
- * changed meanwhile stays as it is, and is told in the journal. Calls of the job that still run are stopped first, and
- * from then on no other is heeded. -EREMOTEIO names what is still not as it was. */
+ * changed meanwhile stays as it is, and is logged to the journal. Calls of the job that still run are stopped first,
+ * and from then on no other is heeded. -EREMOTEIO names what is still not as it was. */
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) _must_check_;
 
 /* TryConnect(urls) → results: for each https://ADDRESS:PORT "connected", "refused" (its kernel says that nobody

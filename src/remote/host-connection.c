@@ -23,7 +23,7 @@ static uint64_t left_until(uint64_t deadline) {
         return deadline > now ? deadline - now : 0;
 }
 
-/* Polls its end, as nothing else tells it everywhere (pidfd_open() is younger than the oldest kernel we run on). */
+/* Polls for its exit, since pidfd_open() is newer than the oldest kernel we run on. */
 static bool wait_for_exit(pid_t pid, uint64_t usec) {
         uint64_t deadline = now_boot() + usec;
 
@@ -203,7 +203,7 @@ static ssize_t find_dbus(const char *line, size_t n) {
                                                                                                                 : -1;
 }
 
-/* Shells run their startup files before the command, and some print something there: it is read away, a line at a time,
+/* Shells run their startup files before the command, and some print something there: it is discarded, a line at a time,
  * as one that never ends must not keep us. sd-bus sent its half of the authentication when the connection was made, so
  * until the answer comes nobody else need read. 1: D-Bus comes next; 0: not yet. */
 static int skip_greeting(HostConnection *c) {

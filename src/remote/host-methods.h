@@ -6,10 +6,10 @@
  * the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {
-        METHOD_INSPECTS = 1 << 0, /* for who may look (org.dhetcd1.inspect); all others need org.dhetcd1.host-manage */
+        METHOD_INSPECTS = 1 << 0, /* needs org.dhetcd1.inspect; all others need org.dhetcd1.host-manage */
         METHOD_LOCKED = 1 << 1,   /* refused unless its job has locked this host */
         METHOD_CHANGES = 1 << 2,  /* changes the host, as a unit of its own; refused once the job is undone here */
-        METHOD_REPLAYED = 1 << 3, /* what was done is not done again when the same is asked for */
+        METHOD_REPLAYED = 1 << 3, /* a repeated request is not executed again */
         METHOD_ADMIN = 1 << 4,    /* asks who DH_ADMIN_USER is first */
         METHOD_LOCAL = 1 << 5,    /* the bus refuses it to the user that other hosts log in as */
 } MethodFlags;

@@ -175,7 +175,7 @@ static int keep_path(Change *c, const char *path) {
         return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
 }
 
-/* 1: it cannot be done before what is below it has gone. */
+/* Returns 1 if the entries below the path must be removed first. */
 static int change_path(Change *c, const Difference *d, char **reterr) {
         const char *path = (d->to ?: d->from)->path, *name = strrchr(path, '/') + 1;
         TreeEntry now;
@@ -304,7 +304,7 @@ static int check_all(Change *c, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return leave_directory(c); /* who enters it to change something looks for leftovers first */
+        return leave_directory(c); /* leftovers are checked for on entering it for a change */
 }
 
 static int load_change(Change *c, const char *path, char **reterr) {

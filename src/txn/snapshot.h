@@ -22,9 +22,9 @@
 #include "basic/files/digest.h"
 #include "basic/json-util.h"
 
-/* Takes one of `roots` (absolute, NULL-terminated). `note` (NULL or a short text, such as the unit's state as JSON) is
- * kept with it. Idempotent: where it exists it is left alone and its digest is returned. Equal digests are equal trees,
- * byte for byte, owner, mode, mtime, links. 1 when taken now, 0 when it was there. */
+/* Takes a snapshot of `roots` (absolute, NULL-terminated). `note` (NULL or a short text, such as the unit's state as
+ * JSON) is kept with it. Idempotent: where it exists it is left alone and its digest is returned. Equal digests are
+ * equal trees, byte for byte, owner, mode, mtime, links. 1 when taken now, 0 when it was there. */
 int snapshot_take(const char *path, char *const *roots, const char *note, char ret_digest[static DIGEST_HEX_SIZE],
                   char **reterr) _must_check_;
 
@@ -53,22 +53,22 @@ int snapshot_take_copy(const char *path, const char *at, char *const *roots, cha
 /* Makes every path that differs between the snapshot and SNAPSHOT.made what it is in the second. First of all each of
  * them is checked: -EAGAIN where one is as in neither, since somebody else has changed it, and -EPERM or -EBUSY where
  * one cannot be replaced (immutable, a mount point); then nothing is changed. With `kept` somebody else's changes stay
- * as they are instead, and their paths are appended to it. The number of paths changed. */
+ * as they are instead, and their paths are appended to it. Returns the number of paths changed. */
 int snapshot_change(const char *path, char ***kept, char **reterr) _must_check_;
 
 int snapshot_check(const char *path, char **reterr) _must_check_; /* the check alone */
 
-/* The other way round, for what is still as SNAPSHOT.made says; then that is removed. Paths that somebody else has
- * changed stay as they are, and are appended to *kept. The number of paths changed; 0 where there is no
- * SNAPSHOT.made. */
+/* Reverts snapshot_change() for paths that are still as SNAPSHOT.made says; then that is removed. Paths that somebody
+ * else has changed stay as they are, and are appended to *kept. Returns the number of paths changed; 0 where there is
+ * no SNAPSHOT.made. */
 int snapshot_undo(const char *path, char ***kept, char **reterr) _must_check_;
 
 /* The snapshots in a directory, or with `made` those that have a SNAPSHOT.made, the newest first. Caller frees; NULL
  * where there is none. */
 int snapshot_list(const char *dir, bool made, char ***ret, char **reterr) _must_check_;
 
-/* What differs now from the snapshot: a list of sentences, one a path (caller frees with strv_free(); at most 100).
- * The number of differences. */
+/* Lists what now differs from the snapshot, one sentence per path (caller frees with strv_free(); at most 100).
+ * Returns the number of differences. */
 int snapshot_compare(const char *path, char ***ret_differences, char **reterr) _must_check_;
 
 /* What differs between two snapshots, folders and times left out: [ { "what": "new", "removed", or what of them differs

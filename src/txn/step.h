@@ -2,7 +2,7 @@
 #pragma once
 
 /* A step: one entry of a transaction's plan. A step is data: its functions get the world they work on as `world` and
- * keep nothing of their own. All of them may be called again after a crash, so each looks at the world before it
+ * keep nothing of their own. All of them may be called again after a crash, so each checks the world before it
  * changes it. On failure they return a negative errno and set *reterr (cause, host, the command that fixes it). */
 
 #include <stdbool.h>

@@ -278,7 +278,7 @@ int tree_set_metadata(const char *at, const TreeEntry *e, int fd) {
 
 typedef struct Walk {
         Tree *tree;
-        const TreeCopy *copy; /* NULL: it is only looked at */
+        const TreeCopy *copy; /* NULL: read without copying */
         bool contents;
         size_t bytes;
         char **reterr;
@@ -301,7 +301,7 @@ static int link_same(const Walk *w, const TreeEntry *e, int to, const char *name
         return path ? linkat(AT_FDCWD, path, to, name, 0) >= 0 : -ENOMEM;
 }
 
-/* The last entry: as inspect_entry(), and copied, but for what is in a directory. */
+/* Inspects the last entry and copies it, without the contents of a directory. */
 static int inspect_and_copy(const Walk *w, int from, int to, const char *name, int *ret_fd) {
         TreeEntry *e = w->tree->entries + w->tree->n - 1;
         int r = -EAGAIN;

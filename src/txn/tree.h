@@ -43,7 +43,7 @@ int tree_read(const char *at, char *const *roots, const TreeCopy *copy, Tree **r
 /* The same without the contents, of which nothing is read: they stay "". */
 int tree_list(const char *at, char *const *roots, Tree **ret, char **reterr) _must_check_;
 
-/* What is at one name in an open directory, without what is in it; `path`, for messages, is borrowed. What is too
+/* Reads one entry of an open directory, not recursively; `path`, for messages, is borrowed. What is too
  * large, or changes all the time, has a content that no other entry has. */
 int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) _must_check_;
 

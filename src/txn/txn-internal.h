@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* txn.c works the plan off; txn-progress.c says how far it has come, as the log tells. */
+/* txn.c executes the plan; txn-progress.c derives its progress from the log. */
 
 #include "txn.h"
 
@@ -17,10 +17,10 @@ struct Txn {
         const Step *const *steps;
         size_t n_steps;
         size_t at;              /* the step that was entered last */
-        StepProgress *progress; /* of each step, as the log tells */
+        StepProgress *progress; /* of each step, as the log records */
         bool committed;         /* and not reverted since */
         bool reverted;
-        bool adopted;          /* another host began it: what it has done only the world tells */
+        bool adopted;          /* begun by another host, so its progress must be probed */
         bool undoing, back;    /* the undo was begun; the point of no return is undone, for good */
         uint64_t since, until; /* what is being tried again failed first, and is given up; CLOCK_BOOTTIME */
         const TxnOps *ops;
@@ -32,9 +32,9 @@ struct Txn {
 size_t txn_commit_of(const Txn *t);
 void txn_adopt_progress(Txn *t); /* whether its point of no return happened is to be asked of the world */
 
-/* It was begun and not done, and is not tried again. */
+/* Returns whether the step was begun, not finished, and will not be retried. */
 bool txn_is_abandoned(const Txn *t, size_t i);
-/* What the transaction comes to that ends in this step, before its commit. */
+/* Returns the final state of a transaction that ends in this step, before its commit. */
 TxnState txn_end_in(const Txn *t, size_t i);
-/* Nothing but the end is missing in the log. */
+/* Returns whether the log lacks only its end record. */
 bool txn_is_complete(const Txn *t);

@@ -365,7 +365,7 @@ static TxnState end_state(const char *state) {
         for (TxnState s = TXN_SUCCEEDED; s < _TXN_STATE_MAX; s++)
                 if (streq(txn_state_to_string(s), state))
                         return s;
-        return TXN_STUCK; /* written by a newer version: a human must look */
+        return TXN_STUCK; /* written by a newer version: needs an operator */
 }
 
 const json_t *txn_noted(const json_t *records, const char *key) {

@@ -30,9 +30,9 @@ DEFINE_CLEANUP(TxnLog *, txn_log_free)
  * (-EIO). */
 int txn_log_append(TxnLog *l, const char *type, json_t *fields, char **reterr) _must_check_;
 
-/* The same, of what may fail in other words again and again for days: not where the log is full and the like of it is
- * there, that is a record of the type and the step; or where it ends with a stuck end, which is enough. `again`: it was
- * stuck with the same words before. */
+/* Like txn_log_append(), for failures that may recur for days with varying text. Appends nothing if the log is full and
+ * has a record of this type and step, or if it ends with a stuck end that suffices. `again`: it was stuck with the same
+ * text before. */
 int txn_log_append_failure(TxnLog *l, const char *type, json_t *fields, char **reterr) _must_check_;
 int txn_log_append_end(TxnLog *l, bool again, json_t *fields, char **reterr) _must_check_;
 bool txn_log_is_full(const TxnLog *l);
@@ -43,7 +43,7 @@ const json_t *txn_log_records(const TxnLog *l);
 /* Reads without locking or changing anything; a torn last record is left out and *ret_torn (may be NULL) says so. */
 int txn_log_read(const char *dir, json_t **ret, bool *ret_torn, char **reterr) _must_check_;
 
-/* The state a log tells: what dhetcdd shows and what a recovery starts from. */
+/* The state derived from a log: what dhetcdd shows and what a recovery starts from. */
 typedef enum TxnState {
         TXN_EMPTY,       /* no log, or nothing in it: nothing was done */
         TXN_RUNNING,     /* open: an intent was written, no end; before the commit: goes back */
@@ -72,9 +72,9 @@ const char *txn_cause_of(const json_t *records);
 /* The sentence of the newest "end"; borrowed, NULL where none. */
 const char *txn_last_words_of(const json_t *records);
 
-/* What is tried again for days, because a host stays away, must not fill the log: whether such a record of the step
- * (`why` may be NULL: any) is there; whether it ended with the same words once before; whether nothing was done
- * since it ended. */
+/* These keep days of retries, as for an unreachable host, from filling the log. They return whether such a record of
+ * the step exists (`why` NULL: any); whether it ended with the same text before; whether nothing was done since it
+ * ended. */
 bool txn_is_recorded(const json_t *records, const char *type, const char *step, const char *why);
 bool txn_was_stuck(const json_t *records, const char *why, const char *advice);
 bool txn_is_at_end(const json_t *records);

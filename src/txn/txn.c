@@ -13,7 +13,7 @@ static _unused_ const char *phase(const Txn *t) {
         return t->committed ? "forward" : "run";
 }
 
-/* ---- writing and telling ---- */
+/* ---- writing and reporting ---- */
 
 static void report_phase(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
         t->ops->report(t->world, &(TxnReport){ .phase = phase,
@@ -280,7 +280,7 @@ static int step_failed(Txn *t, size_t i, int error, const char *why, char **rete
 
 /* ---- after the commit ---- */
 
-/* One step, as often as it takes until the deadline; *told (owned) is the failure that was told last. */
+/* Retries one step until the deadline. *reported (owned) is the last failure that was reported. */
 static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **reterr) {
         begin_tries(t, deadline);
         for (;;) {

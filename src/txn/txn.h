@@ -24,7 +24,7 @@ typedef enum TxnPhase {
         TXN_PHASE_UNDONE,
         TXN_PHASE_UNDO_FAILED,
         TXN_PHASE_RETRY,
-        TXN_PHASE_END, /* step is NULL, state tells which */
+        TXN_PHASE_END, /* step is NULL, state is the outcome */
 } TxnPhase;
 
 typedef struct TxnReport {
@@ -33,7 +33,7 @@ typedef struct TxnReport {
         TxnState state;        /* with TXN_PHASE_END */
         int error;             /* 0 or negative errno */
         const char *why;       /* NULL or a sentence */
-        bool again;            /* the same was told before, by this worker or by one before it */
+        bool again;            /* the same was reported before, by this worker or by one before it */
         uint64_t since, until; /* CLOCK_BOOTTIME: where it is tried again, from when to when */
 } TxnReport;
 
@@ -45,13 +45,13 @@ typedef struct TxnOps {
         /* Undoes the point of no return, as it may have happened in part, or come yet: once this is done, it never
          * will. */
         int (*undo_commit)(void *world, char **reterr);
-        /* Then makes all that the steps have changed what it was, and releases what is locked, each host by itself: one
-         * that is released may be changed by others. Called again after a failure or a crash, and also where nothing
-         * was changed, so it looks at the world first. */
+        /* Then reverts all changes of the steps and unlocks, each host by itself: once unlocked, it may be changed by
+         * others. Called again after a failure or a crash, and also if nothing was changed, so it checks the world
+         * first. */
         int (*undo)(void *world, char **reterr);
         /* From now on nothing may be canceled: the transaction goes back, or forward after its commit. */
         void (*no_cancel)(void *world);
-        /* Tells people: journal, status. Never fails. */
+        /* Reports to the journal and the status line. Never fails. */
         void (*report)(void *world, const TxnReport *report);
         /* Waits before an undo or a forward step is tried again. */
         void (*pause)(void *world, uint64_t usec);
@@ -59,11 +59,11 @@ typedef struct TxnOps {
         bool (*going_down)(void *world);
         /* A sentence on what else to do where the transaction is stuck, or NULL; the caller frees it. May be NULL. */
         char *(*advice)(void *world);
-        /* Everything was tried for long enough. Whether the world has given something up, and it is worth another try:
-         * else the transaction is stuck. May be NULL. */
+        /* Called when retries have run out. Returns true if something was given up, so that another try is worthwhile;
+         * otherwise the transaction is stuck. May be NULL. */
         bool (*give_up)(void *world);
-        /* What a transaction that has gone all the way forward, or back, has not reached, as a sentence that the caller
-         * frees: it has failed then. NULL: nothing. May be NULL. */
+        /* Returns a sentence on what a completed or rolled-back transaction has not achieved, which makes it failed, or
+         * NULL. Caller frees. May be NULL. */
         char *(*missing)(void *world);
         /* Asked before each step up to the commit, and answers like Step.check. May be NULL. */
         int (*may_begin)(void *world, const Step *step, char **reterr);
@@ -87,7 +87,7 @@ DEFINE_CLEANUP(Txn *, txn_free)
  * and must be recovered. */
 int txn_run(Txn *t, char **reterr) _must_check_;
 
-/* Brings a transaction whose worker is gone, or that is stuck, to an end: back before its commit, forward after it.
+/* Brings a transaction whose worker has died, or that is stuck, to an end: back before its commit, forward after it.
  * Where it has ended nothing is done. Returns as txn_run(). */
 int txn_recover(Txn *t, char **reterr) _must_check_;
 
@@ -96,7 +96,7 @@ int txn_recover(Txn *t, char **reterr) _must_check_;
  * txn_recover() is left to do. `why` is why it is not run to its end. */
 int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) _must_check_;
 
-/* Ends it as it is: refused, stuck, or as another host has ended it. Returns the state. */
+/* Ends the transaction as it is: refused, stuck, or as another host has ended it. Returns the state. */
 int txn_end(Txn *t, TxnState state, const char *why, char **reterr) _must_check_;
 
 /* From here until txn_revert() or txn_refuse_revert() it is checked whether a transaction that succeeded can be rolled
@@ -108,13 +108,13 @@ int txn_begin_revert_check(Txn *t, char **reterr) _must_check_;
  * changed since by somebody else. `why` is the sentence for it. Returns as txn_run(); -EINVAL where it has
  * not. After a crash in it, the recovery goes on backwards. */
 int txn_revert(Txn *t, const char *why, char **reterr) _must_check_;
-/* What was asked and refused, into the log, for whoever reads it; its end is as before. */
+/* Logs that a rollback was requested and refused; the transaction's outcome is unchanged. */
 int txn_refuse_revert(Txn *t, const char *why, char **reterr) _must_check_;
 
 /* Whether the step may have changed something; whether it was begun, and how it ended is not known. */
 bool txn_was_begun(const Txn *t, const Step *step);
 bool txn_is_open(const Txn *t, const Step *step);
-/* The point of no return is undone: only hosts are left. */
+/* Returns whether the point of no return is undone, so that only the hosts remain to be rolled back. */
 bool txn_is_back(const Txn *t);
 
 /* What a step must know again after a crash: a durable record in the log. `value` is stolen, also on failure. The

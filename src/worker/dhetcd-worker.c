@@ -3,7 +3,7 @@
 /* dhetcd-worker: drives one job. "run" is the main process of dhetcd-job-ID.service, "recover" its
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
- * SIGTERM means: put everything back, then end. "follow" brings hosts that were away to the end that the job had
+ * SIGTERM means: roll back, then end. "follow" brings hosts that were lost to the end that the job had
  * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service. "connect"
  * tries, for the daemon, what can be reached.
  *
@@ -80,7 +80,7 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
         if (r < 0)
                 return r;
         FOREACH_NEW (h, w) {
-                h->promoted = work_was_begun(w, &step_promote, h->joins); /* until the member list tells */
+                h->promoted = work_was_begun(w, &step_promote, h->joins); /* until the member list is read */
                 if (txn_is_open(w->transaction, work_step(w, &step_add_learner, h->joins)) ||
                     txn_is_open(w->transaction, work_step(w, &step_promote, h->joins)))
                         cluster_note_late(w);
@@ -324,7 +324,7 @@ int main(int argc, char *argv[]) {
         if (r < 0) {
                 EventContext context = { .job = argv[2], .error = r };
 
-                /* Not the transaction's end: PID 1, and then the daemon, recover it, and tell how it ended. */
+                /* Not the transaction's end: PID 1, and then the daemon, recover it, and report how it ended. */
                 log_event(EVENT_WARNING, LOG_ERR, &context, "\"dhetcd-worker %s %s\" ended: %s", argv[1], argv[2],
                           error_text(why, r));
                 return EXIT_STUCK;

@@ -13,11 +13,11 @@
 
 /* SHA-256 as lowercase hexadecimal, NUL-terminated. 0 or a negative errno. */
 int digest_bytes(const void *data, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) _must_check_;
-/* Of the next `size` bytes, or of fewer where the file ends before. How many, or a negative errno. */
+/* Hashes the next `size` bytes, or fewer if the file ends. Returns the number of bytes hashed, or a negative errno. */
 ssize_t digest_next(int fd, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) _must_check_;
-/* From its offset to its end; -EFBIG after more than `max` bytes, as a file may grow while it is read. */
+/* Hashes a file from its offset to its end; -EFBIG after more than `max` bytes, as a file may grow while it is read. */
 int digest_fd(int fd, size_t max, char ret_hex[static DIGEST_HEX_SIZE]) _must_check_;
-/* Of a regular file (-EBADFD) of no more than DIGEST_FILE_SIZE_MAX bytes (-EFBIG); never waits. */
+/* Hashes a file; never blocks. Returns -EBADFD if it is not regular, -EFBIG above DIGEST_FILE_SIZE_MAX bytes. */
 int digest_file(const char *path, char ret_hex[static DIGEST_HEX_SIZE]) _must_check_;
 
 void hex_encode(const uint8_t *data, size_t size, char *ret_hex); /* 2 * size + 1 bytes */

@@ -25,7 +25,7 @@ int write_file_durable(const char *path, const void *data, size_t size, mode_t m
 /* The same, keeping mode, owner, and extended attributes (ACLs with them) of the file that is there. */
 int replace_file_durable(const char *path, const void *data, size_t size) _must_check_;
 
-/* A file with the next `size` bytes of `from`, or with fewer where that ends before. */
+/* Durably writes a file with the next `size` bytes of `from`, or fewer if that ends first. */
 int copy_file_durable(int from, size_t size, const char *path, mode_t mode) _must_check_;
 
 /* mkdir -p, every new directory made with `mode`, each new entry fsynced into its parent. 1 when anything was
@@ -39,11 +39,11 @@ int rename_durable(const char *from, const char *to) _must_check_;
  * there. */
 int unlink_durable(const char *path) _must_check_;
 
-/* A file that takes up `size` bytes of the disk until it is removed; that need not outlive a crash. */
+/* Creates a file that takes up `size` bytes of the disk until it is removed; that need not outlive a crash. */
 int reserve_space(const char *path, size_t size) _must_check_;
 
-/* Removes from a directory (not from what is below it) what writers of any of its files that died left beside them. How
- * many; 0 where there is no such directory. */
+/* Removes the temporary files that dead writers left in a directory, not recursively. Returns the number removed; 0 if
+ * the directory does not exist. */
 int remove_unfinished(const char *dir) _must_check_;
 
 /* Removes a tree without following symlinks; the parent is fsynced. 0 when it was not there. No depth or

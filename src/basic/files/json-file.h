@@ -5,8 +5,10 @@
 
 #include "basic/json-util.h"
 
-/* An object or an array; else -EBADMSG. -ENOENT, without a text, where there is no file. */
+/* Reads a JSON object or array. Returns -EBADMSG for anything else, and -ENOENT, without a text, if there is no
+ * file. */
 int json_file_read(const char *path, json_t **ret, char **reterr) _must_check_;
 
-/* Durably, for root alone. A NULL value or path is -ENOMEM, so that a caller need not check what it has just made. */
+/* Writes the file durably, readable only by root. A NULL value or path is -ENOMEM, so that a caller need not check what
+ * it has just made. */
 int json_file_write(const char *path, const json_t *v, char **reterr) _must_check_;

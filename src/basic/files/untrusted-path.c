@@ -17,7 +17,7 @@
 /* ---- resolving ---- */
 
 typedef struct Resolve {
-        char real[PATH_MAX], left[PATH_MAX]; /* without symlinks; what is still to be looked at */
+        char real[PATH_MAX], left[PATH_MAX]; /* without symlinks; the part still to be resolved */
         unsigned links;
         bool roots;   /* whatever is passed must be root's alone */
         uid_t *guide; /* whose links are followed, too: one user's, who is noted here; NULL: nobody's */

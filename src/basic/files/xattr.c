@@ -24,7 +24,7 @@ static bool has_capability(unsigned capability) {
         struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3] = {};
 
         if (syscall(SYS_capget, &header, data) < 0)
-                return true; /* then setting it will tell */
+                return true; /* then setting it will show */
         return data[CAP_TO_INDEX(capability)].effective & CAP_TO_MASK(capability);
 }
 

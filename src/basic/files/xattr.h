@@ -6,8 +6,9 @@
 
 #include "digest.h"
 
-/* Those of `to` become those of `from`. -EAGAIN where somebody changes them just now. */
+/* Replaces the extended attributes of `to` with those of `from`. Returns -EAGAIN if they change meanwhile. */
 int xattrs_copy(int from, int to) _must_check_;
 
-/* Equal for equal attributes; "" where there are none. -EFBIG where their names are more than the kernel can list. */
+/* Computes a digest of the extended attributes; "" if there are none. Returns -EFBIG if the kernel cannot list all
+ * their names. */
 int xattrs_digest(int fd, char ret[static DIGEST_HEX_SIZE]) _must_check_;

@@ -11,5 +11,5 @@
  * for what is no calendar event, -ENOENT where there is no systemd-analyze. */
 int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) _must_check_;
 
-/* What it printed, up to n dates; for calendar_dates(). */
+/* Parses up to n dates from the output of systemd-analyze calendar. Returns their number. */
 size_t calendar_parse(const char *output, uint64_t *ret, size_t n);

@@ -114,8 +114,7 @@ int verb_watch(int argc, char **argv) {
         return follow_job(json_get_string(running, "job"), 0, FOLLOW_WATCH);
 }
 
-/* At boot, and by the timer. The daemon begins with what a power cut left as soon as it is asked for anything; here its
- * end is waited for. */
+/* Runs at boot and from the timer. Any request makes the daemon recover interrupted jobs; this waits for their end. */
 static int recover_all(void) {
         _cleanup_json_ json_t *open = NULL, *jobs = json_array();
         uint64_t since = now_real();

@@ -3,6 +3,6 @@
 
 #include "cli/cli.h"
 
-/* "cluster" of what Look of org.dhetcd1 answers; an exit code. */
+/* Prints the "cluster" member of the answer to Probe. Returns an exit code. */
 int cluster_print(const json_t *cluster);
 bool cluster_is_healthy(const json_t *cluster);

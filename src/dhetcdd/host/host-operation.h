@@ -85,7 +85,7 @@ int host_process_start(HostOperation *op) _must_check_;
 
 /* ---- for the methods ---- */
 
-/* Refuses: DHETCD_ERROR_REFUSED. Always negative. */
+/* Refuses the operation with DHETCD_ERROR_REFUSED. Returns a negative errno. */
 int host_operation_refuse(HostOperation *op, const char *format, ...) _printf_(2, 3);
 
 /* Writes an event with the operation's fields; `after` is a digest or NULL. */
@@ -106,10 +106,10 @@ HOST_RECORD_METHODS(DECLARE)
 /* host-lock.c: whether its job has locked this host. -EBUSY where another one has, -ENOLCK where none has, -ESTALE
  * where another host works on the job now, or has ended it. */
 int host_lock_check(HostOperation *op) _must_check_;
-/* The job that has locked this host has taken the lock over from the operation's, which may get it back. */
+/* Returns whether another job has taken the lock over from the operation's job, which may regain it. */
 bool host_lock_was_taken(const HostOperation *op);
 
-/* Files that take up space until the job is undone, or ends, so that a full disk cannot keep it from being undone: one
- * beside our own, one on the disk of /etc. */
+/* Creates files that take up space until the job is undone, or ends, so that a full disk cannot keep it from being
+ * undone: one beside our own, one on the disk of /etc. */
 int host_room_keep(const char *job, char **reterr) _must_check_;
 int host_room_free(const char *job) _must_check_;

@@ -34,7 +34,8 @@ static int find_old(char ***ret, char **reterr) {
                                 now_real(), ret, reterr);
 }
 
-/* A job is forgotten as a whole, by a rename: half of one could not be told from one that can be rolled back. */
+/* A job is forgotten as a whole, by a rename: half of one could not be distinguished from one that can be rolled
+ * back. */
 static int forget_old(HostService *h, char *const *old, char **reterr) {
         int r = remove_tree(FORGOTTEN); /* by who died then */
 

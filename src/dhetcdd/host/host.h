@@ -16,8 +16,8 @@ int host_new(sd_event *event, sd_bus *bus, HostService **ret) _must_check_;
 HostService *host_free(HostService *h);
 DEFINE_CLEANUP(HostService *, host_free)
 
-/* Forgets what old transactions left on this host, and what the killed writers of one that was just released (or NULL)
- * did. */
+/* Removes the records of old transactions on this host, and the unfinished files of the job that was just unlocked (may
+ * be NULL). */
 void host_prune(HostService *h, const char *released);
 
 /* Prints the names of the failpoints of all methods, one a line. Only with -Dfailpoints=true. */

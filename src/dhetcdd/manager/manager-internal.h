@@ -5,14 +5,14 @@
  *
  *   manager.c          the object, the queue's turns, the outcome of a run
  *   manager-bus.c      org.dhetcd1.Manager
- *   manager-probe.c     Look, Plan and Examine
+ *   manager-probe.c    Probe, Plan and Examine
  *   manager-takeover.c TakeOver
  *   manager-schedule.c Schedule, Unschedule, and what the timers request
  *   manager-gather.c   what several units of one systemctl command request
  *   manager-rescue.c   which stuck job a rescue may end
  *   manager-request.c  reading, authorizing and refusing a request
  *   manager-job.c      adding, canceling, recovering, rolling back and ending a job
- *   manager-run.c      a job's unit, from its start until it is gone
+ *   manager-run.c      a job's unit, from its start until it has stopped
  *   manager-save.c     what becomes of a job, on disk and for whoever watches
  *   manager-unit.c     the properties of a worker's unit */
 
@@ -40,13 +40,13 @@ struct Manager {
         Polkit *polkit;
 
         sd_bus_slot *vtable_slot, *subscribe_slot;
-        sd_event_source *dispatch_source; /* deferred: manager_dispatch() never runs inside a method call */
+        sd_event_source *dispatch_source; /* deferred: dispatch() never runs inside a method call */
         sd_event_source *wait_source;     /* when the next waiting job has waited too long */
         sd_event_source *gather_source;   /* when the job that others may join is begun */
         sd_event_source *save_source;     /* when to write again what the disk did not take */
 };
 
-/* Without it nothing can be begun, and nothing is known: this daemon is about to leave, and the next one goes on. */
+/* Returns whether the bus is connected. If not, this daemon is about to exit, and the next one continues its work. */
 static inline bool manager_has_bus(const Manager *m) {
         return sd_bus_is_open(m->bus) > 0;
 }
@@ -56,9 +56,10 @@ void manager_kick(Manager *m); /* runs the queue in the next turn of the loop */
 void manager_end_job(Manager *m, Job *j, JobState state, const char *text);
 int manager_add_job(Manager *m, Job *j, char **reterr); /* takes the job over on success */
 void manager_cancel_job(Manager *m, Job *j);
-/* A stuck one; with `retry` for a short while only, as the timer does; else perhaps without a host (or NULL). */
+/* Recovers a stuck job: with `retry` only briefly, as the timer does; otherwise optionally without one host (NULL: with
+ * all). */
 void manager_recover_job(Manager *m, Job *j, bool retry, const char *without);
-/* Of those that have ended without a host, which may be back: a worker probes it, and only logs the result. */
+/* For jobs that ended without a host, starts a worker that probes whether it is back. The result is only logged. */
 void manager_follow_jobs(Manager *m);
 int manager_revert_job(Manager *m, Job *j, const char *why); /* one that has succeeded */
 Job *manager_running_job(const Manager *m);                  /* NULL where none */
@@ -77,7 +78,7 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
 int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_error *error);
 int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus_error *error);
 int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bus_error *error);
-/* Those that have no node left to add; nobody waits for it. */
+/* Removes the schedules that have no node left to add, without waiting for the result. */
 void manager_end_schedules(const Manager *m, char *const *added);
 
 /* manager-rescue.c */
@@ -94,9 +95,9 @@ typedef struct JobRequest {
         bool gather;     /* others that ask at the same time may join */
 } JobRequest;
 void job_request_done(JobRequest *q);
-/* Nodes, options and flags, from where the message is; what is wrong is in `error`. */
+/* Reads nodes, options and flags from the message's current position. Sets `error` on failure. */
 int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_bus_error *error);
-/* The same, and before them the name of the kind: all that the message has. */
+/* Reads a whole message: the job kind, then the rest as job_request_read(). */
 int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error);
 /* Sets "deadline" of the options from their "until" or "window", and waits no longer than it. */
 int job_request_window(json_t *options, char **reterr);
@@ -105,14 +106,14 @@ int job_request_window(json_t *options, char **reterr);
 int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error);
 int manager_set_error(sd_bus_error *error, int r, const char *text); /* text may be NULL */
 
-/* Whether the sender may do that with these nodes; `details` (may be NULL) are more of what a rule of polkit may decide
- * by. 0: allowed. 1: asked; to be returned, `self` is called again. */
+/* Authorizes the sender for an action on these nodes; `details` (may be NULL) are passed to polkit's rules. Returns 0
+ * if allowed, or 1 if polkit was asked: the caller returns that, and `self` is called again. */
 int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *const *nodes, const char *const *details,
                 sd_bus_message_handler_t self, sd_bus_error *error) _must_check_;
 
 /* manager-gather.c */
 void manager_gather_begin(Manager *m, Job *j); /* j was just queued, and is not begun for a moment */
-/* 1: its nodes are part of *ret now. 0: it is for a job of its own. */
+/* Returns 1 if the request's nodes were merged into *ret, 0 if it needs a job of its own. */
 int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr);
 
 /* manager-probe.c */
@@ -131,7 +132,7 @@ void job_run_cancel(JobRun *t);
 JobRun *job_run_free(JobRun *t);
 
 /* manager-unit.c */
-/* StartTransientUnit. `verb` is of dhetcd-worker. */
+/* Builds the StartTransientUnit call that runs dhetcd-worker with `verb`. */
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret);
 /* dhetcd-probe-ID.service, whose answer is written to `fd`. */
 #define PROBE_USEC (150 * USEC_PER_SEC) /* how long it may take; the callers wait a little longer */

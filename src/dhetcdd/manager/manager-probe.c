@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Look, Plan and Examine: read-only questions that need etcd and other hosts, which this daemon does not speak to.
+/* Probe, Plan and Examine: read-only questions that need etcd and other hosts, which this daemon does not speak to.
  * A transient unit with a worker does, in a sandbox that lets it write nothing but its own runtime directory; it
  * sends its answer, one line of JSON, through a pipe. */
 
@@ -143,7 +143,7 @@ static int begin_probe(Manager *m, sd_bus_message *message, const json_t *reques
         return 1;
 }
 
-/* Look and Examine. */
+/* Handles Probe and Examine. */
 int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_json_ json_t *request =
                 json_pack("{sb}", "doctor", streq(sd_bus_message_get_member(message), "Examine"));

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The transient unit of one job, from before its start until it is gone.
+/* The transient unit of one job, from before its start until it has stopped.
  *
  * Signals only wake this up; what is true is queried each time, so that it does not matter whether the unit was
- * started now, by an earlier run of the daemon, or has been gone for hours. Only once the unit is gone, its
+ * started now, by an earlier run of the daemon, or ended hours ago. Only once the unit has stopped, its
  * ExecStopPost= included, is the transaction's log read, and the log alone decides what comes next. */
 
 #include "basic/error.h"
@@ -27,7 +27,7 @@ struct JobRun {
         const char *verb; /* of the unit started last, as dhetcd-worker takes it; NULL: found running */
         char *error;      /* why the unit could not be started */
         bool alive;       /* the unit was seen or started: its absence now means that it has ended */
-        bool starting;    /* one of that name is not gone yet */
+        bool starting;    /* a unit of that name still exists */
         unsigned exists_retries;
         sd_bus_slot *properties_slot;
         sd_event_source *timer;
@@ -115,7 +115,7 @@ static void check_job_unit(JobRun *t) {
 
         if (unit_read_state(t->manager->bus, t->unit, &state, NULL) < 0)
                 return arm_run_timer(t, POLL_USEC);
-        /* A queued start job waits for what the unit is ordered after: not gone, but not there yet. */
+        /* A queued start job waits for what the unit is ordered after: the unit has yet to run. */
         if (state.job == 0 && !unit_has_processes(&state)) {
                 if (t->alive)
                         call_on_job_unit(t, "UnrefUnit");
@@ -197,8 +197,7 @@ static void start_job_unit(JobRun *t) {
                 call_on_job_unit(t, "ResetFailedUnit");
                 return arm_run_timer(t, EXISTS_RETRY_USEC);
         }
-        if (r < 0 &&
-            r != -ETIMEDOUT) { /* systemd answers in order: where it is late, check_job_unit() finds what it did */
+        if (r < 0 && r != -ETIMEDOUT) { /* systemd answers in order: a later check finds the result */
                 (void) fail(&t->error, r, "%s could not be started: %s", t->unit, error_text(why, r));
                 return decide_from_log(t);
         }

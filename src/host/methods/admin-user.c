@@ -55,7 +55,7 @@ void admin_user_done(AdminUser *a) {
         free(a->name);
 }
 
-/* 1: the caller was told before; 0: it was not, or there was no user etcd then. */
+/* Returns 1 if the caller passed an earlier answer; 0 if not, or if there was no user etcd then. */
 static int read_known_admin(const json_t *known, AdminUser *ret) {
         json_int_t uid = json_get_integer(known, "uid", -1), gid = json_get_integer(known, "gid", -1),
                    etcd_uid = json_get_integer(known, "etcd_uid", -1);

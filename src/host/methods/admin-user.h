@@ -20,5 +20,5 @@ void admin_user_done(AdminUser *a);
  * sourced. */
 int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **reterr) _must_check_;
 
-/* -ESRCH where there is no user etcd. */
+/* Returns -ESRCH if there is no user etcd. */
 int admin_user_need_etcd(const AdminUser *a, char **reterr) _must_check_;

@@ -344,7 +344,7 @@ static void assign_from_environment_file(Proxy *p, const char *path) {
                 assign(p, line + strspn(line, " \t"));
 }
 
-/* A unit file or a drop-in. Of a loaded unit systemd has told what is in Environment=. */
+/* Reads a unit file or a drop-in. For a loaded unit, systemd has already reported Environment=. */
 static void assign_from_file(Proxy *p, const char *path, bool loaded) {
         static const char variables[] = "Environment=", file[] = "EnvironmentFile=";
         _cleanup_free_ char *text = NULL;

@@ -46,7 +46,7 @@ static int collect(int fd, const char *path, const struct stat *st, void *userda
         return json_object_set_new(o->entries, path, ids_of(st)) < 0 ? -ENOMEM : 0;
 }
 
-/* By its descriptor, so that what was looked at is what is changed. */
+/* Uses the descriptor, so that the file that was checked is the one that is changed. */
 static int give(int fd, uid_t uid, gid_t gid) {
         _cleanup_free_ char *path = format("/proc/self/fd/%d", fd);
         _cleanup_close_ int file = path ? open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1;

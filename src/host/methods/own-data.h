@@ -3,5 +3,5 @@
 
 #include "host/method.h"
 
-/* What OwnDataDirectory has given to etcd in the call's step belongs to its former owners again. 1 if any did. */
+/* Restores the owners that OwnDataDirectory changed in the call's step. Returns 1 if there were any. */
 int owners_restore(const Call *c, char **reterr) _must_check_;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* SetTimer: dhetcd-add@NODE.timer gets its schedule, is enabled and waits for the date; or all of that is taken away
+/* SetTimer: dhetcd-add@NODE.timer gets its schedule, is enabled and waits for the date; or all of that is removed
  * again, also after the first has failed. */
 
 #include <fcntl.h>

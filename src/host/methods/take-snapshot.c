@@ -146,7 +146,7 @@ int compare_run(const Call *c, json_t **ret, char **reterr) {
 
 /* ---- what a job has changed ---- */
 
-/* What looks like a password, also in a URL. */
+/* Returns whether the text may contain a password, also in a URL. */
 static bool may_be_secret(const char *line) {
         const char *url = strstr(line, "://");
 
@@ -168,8 +168,7 @@ static int hide_secrets(json_t *change) {
         return *diff ? json_object_set_new(change, "diff", json_string(diff)) : 0;
 }
 
-/* For people who may look at this host's configuration: of passwords, keys and certificates it is only said that they
- * were changed. */
+/* For users who may read this host's configuration: passwords, keys and certificates are only reported as changed. */
 int changes_run(const Call *c, json_t **ret, char **reterr) {
         static const char *const shown[] = { "config.yaml", "endpoints", DH_ETCD_UNIT, NULL };
         _cleanup_free_ char *first = NULL, *last = call_snapshot(c, c->step);

@@ -7,5 +7,5 @@
  * nothing was changed. Caller frees. */
 int first_snapshot(const Call *c, char **ret, char **reterr) _must_check_;
 
-/* What goes with a snapshot: { "active", "enabled", "places" }. */
+/* Reads the note stored with a snapshot: { "active", "enabled", "places" }. */
 int read_snapshot_note(const char *path, json_t **ret, char **reterr) _must_check_;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Undo: all that this job has changed here since its first snapshot is as it was. What somebody else has changed
- * meanwhile stays as it is, and is told. */
+/* Undo: reverts all that this job has changed here since its first snapshot. Changes made by others meanwhile are kept
+ * and logged. */
 
 #include "basic/error.h"
 #include "basic/string-util.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Unpack: the delivered package becomes the configuration of a new node. The vendor's scripts unpack it to copies;
- * there it is looked at, since a script that says it succeeded may have done half of its work, and config.yaml gets
+ * there it is checked, since a script that says it succeeded may have done half of its work, and config.yaml gets
  * what this cluster has of its own. */
 
 #include "basic/error.h"

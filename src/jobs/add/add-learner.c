@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Page, step 6: member add --learner. A learner has no vote, so it is always safe to take it away again. */
+/* Page, step 6: member add --learner. A learner has no vote, so it is always safe to remove it again. */
 
 #include <inttypes.h>
 
@@ -45,7 +45,7 @@ static int ask_to_add(Work *w, const Host *voter, void *userdata, char **reterr)
                                        reterr);
 }
 
-/* One try. A reply may be lost: the member list tells what happened. */
+/* One try. A reply may be lost: the member list shows what happened. */
 static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
         EtcdMember m;
         int r, k;

@@ -24,7 +24,7 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
         _cleanup_json_ json_t *options = NULL;
 
-        if (w->kind == JOB_REPAIR) /* it has no new members to tell of */
+        if (w->kind == JOB_REPAIR) /* it has no new members to announce */
                 return 0;
         options = job_traits(w->kind)->adds
                           ? json_pack("{so sb}", "clients", addresses_of_nodes(w), "check", (int) check)

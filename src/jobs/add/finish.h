@@ -3,5 +3,5 @@
 
 #include "jobs/work.h"
 
-/* What a host gets once all new nodes vote; with `check`, only whether it could be done. Fit for on_hosts(). */
+/* Configures a host once all new nodes vote; with `check`, only checks that it could. Safe to call from on_hosts(). */
 int finish_host(Work *w, Host *h, bool check, char **reterr) _must_check_;

@@ -17,7 +17,7 @@
         &step_sync,                                                                                                    \
         &step_promote,      /* the point of no return */                                                               \
         &step_finish,       /* initial-cluster, clients and the package, on every host */                              \
-        &step_restart,      /* only where it is asked for */                                                           \
+        &step_restart,      /* only on request */                                                           \
         &step_verify,                                                                                                  \
         &step_unlock
 /* clang-format on */

@@ -11,7 +11,7 @@
 
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
 
-/* 1 the new node is in the member list, its `promoted` tells as what; 0 it is not. */
+/* Returns 1 if the new node is in the member list, and updates its `promoted`; 0 if it is not. */
 static int find_new_member(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r = cluster_members(w, &members, reterr);

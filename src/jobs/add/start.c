@@ -14,7 +14,7 @@ static int start_apply(void *world, char **reterr) {
                            w->config->step_timeout_usec, reterr);
 }
 
-/* One look: active, enabled, and etcd answers as the learner that was added. */
+/* Checks once that the unit is active and enabled, and that etcd answers as the learner that was added. */
 static int check_started(Work *w, Host *new, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;

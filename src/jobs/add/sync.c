@@ -11,7 +11,7 @@
 #include "learner.h"
 
 #define PROGRESS_INTERVAL USEC_PER_SEC
-#define BYTES_PER_SEC (20U << 20) /* for the forecast, until the backup has told how fast it was */
+#define BYTES_PER_SEC (20U << 20) /* for the forecast, until the backup has measured the rate */
 
 typedef struct Pace {
         uint64_t time, index; /* of the first sample */

@@ -12,7 +12,7 @@ typedef const char *(*AlarmAddress)(uint64_t member_id, const void *userdata);
  * `revision` the newest of the data. Caller frees; NULL on OOM. */
 char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata);
 
-/* The same of the cluster's present alarms. 1, 0 where there are none, or an error of etcd-client.h. */
+/* Explains the cluster's active alarms. Returns 1 if there are any, 0 if not, or an error of etcd-client.h. */
 int alarms_find(Work *w, char **ret, char **reterr) _must_check_;
-/* -EUCLEAN where there are any: a cluster that refuses writes is no good start, and no good end. */
+/* Returns -EUCLEAN if an alarm is active: a job must neither start nor end with a cluster that refuses writes. */
 int alarms_check(Work *w, char **reterr) _must_check_;

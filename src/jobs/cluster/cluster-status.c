@@ -97,7 +97,7 @@ static const char *name_of_member(uint64_t member_id, const void *userdata) {
         return m && *m->name ? m->name : NULL;
 }
 
-/* After the status of all: each question about alarms is a raft entry of its own, and would look like a lag. */
+/* After the status of all: each question about alarms is a raft entry of its own, and would appear as lag. */
 static void ask_alarms(Work *w, Cluster *c) {
         for (size_t i = 0; i < c->n; i++) {
                 const Seen *s = c->seen + i;
@@ -175,7 +175,7 @@ static const char *health_of(const Cluster *c, const Seen *s) {
         return lag_of_member(c, s) > VOTER_LAG_MAX ? "lagging" : "healthy";
 }
 
-/* An alarm or a lag takes no vote away. */
+/* A member with an alarm or a lag still votes. */
 static bool in_quorum(const Seen *s) {
         return s->answers && s->status.leader != 0 && (!s->member || s->status.member_id == s->member->id);
 }

@@ -7,10 +7,10 @@
 
 #define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
 
-/* Whether etcd may answer in a moment what it does not now: no leader, no connection, no answer in time. */
+/* Returns whether the error may be transient: no leader, no connection, or a timeout. */
 bool cluster_may_pass(int error);
-/* Asks until it is answered, or the cause is none that may pass, or for 15 s, as calls to hosts wait for one that is
- * away for a moment. 0 or more, or the last error. */
+/* Retries after transient errors for up to 15 s, as calls to a briefly unreachable host do. Returns 0 or more, or the
+ * last error. */
 int cluster_persist(Work *w, int (*ask)(Work *w, void *userdata, char **reterr), void *userdata,
                     char **reterr) _must_check_;
 
@@ -31,10 +31,10 @@ typedef int (*ClusterCall)(Work *w, const Host *voter, void *userdata, char **re
  * the streams are up again says so last (server/etcdserver/api/rafthttp/pipeline.go), and nothing corrects it. */
 int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, char **reterr) _must_check_;
 
-/* A change of members was asked for, now or by a worker that has died, and nobody knows whether it will come. */
+/* Notes that a membership change was requested, now or by a worker that has died, and may still take effect. */
 void cluster_note_late(Work *w);
-/* Waits until it has come or never will. Before it is decided, by the member list, whether a job goes forward or back.
- * */
+/* Waits until such a change has taken effect or never will. Call it before the member list decides whether a job is
+ * completed or rolled back. */
 int cluster_wait_late(Work *w, char **reterr) _must_check_;
 
 /* Whether a member is in quorum now: answers, knows a leader, and has applied what the leader had committed before it
@@ -51,7 +51,7 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, char **rete
 
 /* A write at this member that the quorum acknowledges, read back and deleted again. */
 int cluster_prove_write(Work *w, const Host *h, char **reterr) _must_check_;
-/* What is left of it where a worker died in between, or an answer was lost. */
+/* Deletes the key that cluster_prove_write() leaves if a worker dies or an answer is lost. */
 int cluster_forget_probe(Work *w, char **reterr) _must_check_;
 
 /* Compares the member list with the plan: every member of it a voter with its peer URL; `with_new`: the job's nodes,

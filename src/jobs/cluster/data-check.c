@@ -55,7 +55,7 @@ int data_check_quota(Work *w, char **reterr) {
                 uint64_t quota, size;
                 int r = etcd_quota(w->etcd, h->client_url, ETCD_TIMEOUT, &quota, &size, &why);
 
-                if (r == -EPROTO || r == -ENODATA) /* it has its metrics elsewhere; an alarm will tell */
+                if (r == -EPROTO || r == -ENODATA) /* it has its metrics elsewhere; an alarm will show it */
                         continue;
                 if (r < 0)
                         return fail(reterr, r, "%s", error_text(why, r));

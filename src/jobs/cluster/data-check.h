@@ -7,8 +7,8 @@
 
 /* Remembers one existing key in the transaction's log: its name and the data's revision, never its value. */
 int data_remember(Work *w, char **reterr) _must_check_;
-/* Every voter still has it. -EUCLEAN names the one that has not. 0 too where nothing was remembered. */
+/* Checks that every voter still has the remembered key, if any. Returns -EUCLEAN, naming the voter that lacks it. */
 int data_check(Work *w, char **reterr) _must_check_;
 
-/* The database of every voter is below nine tenths of its quota: -ENOSPC, and what to do. */
+/* Returns -ENOSPC, with advice, unless every voter's database is below nine tenths of its quota. */
 int data_check_quota(Work *w, char **reterr) _must_check_;

@@ -27,18 +27,18 @@ typedef struct Quorum {
 void quorum_done(Quorum *q);
 int quorum_add(Quorum *q, const char *address, const char *client_url, const char *peer_url) _must_check_;
 
-/* Asks each of them anew. 0, or -ECANCELED. */
+/* Queries every voter again. Returns 0 or -ECANCELED. */
 int quorum_ask(Work *w, Quorum *q) _must_check_;
-/* The same until it is lost in several rounds, over more time than an election takes, or is there in one. 1: lost, as
- * less than a majority is alive and nobody knows a leader. 0: it is there, or comes back by itself. */
+/* Repeats quorum_ask() until one round finds a quorum, or for longer than an election takes. Returns 1 if it is lost
+ * (no majority is alive and nobody knows a leader), 0 if it exists or will return by itself. */
 int quorum_is_lost(Work *w, Quorum *q) _must_check_;
 
-/* Whether something answers where the other members reach one, though clients here get no answer: it is alive. */
+/* Returns whether a member answers at its peer URL, and so is alive even if clients get no answer. */
 bool quorum_peer_answers(Work *w, const char *peer_url);
 
-/* "answers, and knows no leader". */
+/* Describes a voter's state, such as "answers, and knows no leader". */
 const char *quorum_words(const QuorumVoter *v);
 
-/* For a transaction that is stuck: what to run where its quorum is lost, or where etcd refuses writes for an alarm.
- * Else which voter does not answer. NULL: none of it, or nobody knows. Caller frees. */
+/* Returns advice for a stuck transaction: what to run if quorum is lost or an alarm blocks writes, else which voter
+ * does not answer. NULL if nothing applies or is known. Caller frees. */
 char *quorum_advice(Work *w);

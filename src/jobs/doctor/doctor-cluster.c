@@ -159,7 +159,7 @@ static void phantom_voter(Doctor *d, const json_t *m, const char *address, const
         if (streq(json_get_string(m, "role"), "learner") || json_is_true(json_object_get(m, "answers")) != other)
                 return;
         if (!other && !doctor_never_started(m) && (!facts || has_data(facts) || host_unit_runs(facts)))
-                return; /* voter-silent tells of it */
+                return; /* reported by voter-silent */
         if (!json_get_string(m, "id"))
                 return;
         f = doctor_found(d, address, "member %s %s", id,

@@ -4,7 +4,7 @@
 /* dhetcd doctor: what is wrong with the cluster and its hosts. The facts are gathered once; each check is a small
  * function that reads nothing but them, and a line in one of two tables: doctor-host.c, doctor-cluster.c.
  *
- * Facts: { "now_usec": int, "own": address, "cluster": null | as Look has it, "cluster_error": s|null,
+ * Facts: { "now_usec": int, "own": address, "cluster": null | as Probe has it, "cluster_error": s|null,
  *          "hosts": [ { "address", "this_host": bool, "facts": null | as host_examine() has them, "error": s|null,
  *                       "admin": null | { "user", "uid", "gid" }, "admin_error": s|null } ] } */
 
@@ -42,11 +42,11 @@ extern const DoctorTable doctor_host_checks, doctor_cluster_checks;
 
 /* Adds a finding about a host (NULL: the cluster) with its evidence, and gives it, borrowed. */
 json_t *doctor_found(Doctor *d, const char *host, const char *evidence, ...) _printf_(3, 4);
-/* The command that fixes it, on that host (NULL: here). */
+/* Sets the command that fixes the finding, on that host (NULL: here). */
 void doctor_command(json_t *finding, const char *where, const char *command, ...) _printf_(3, 4);
-/* What a host or etcd said, fit for a command that somebody pastes into a shell; else `otherwise`. */
+/* Returns text from a host or etcd if it is safe to paste into a shell, else `otherwise`. */
 const char *doctor_plain(const char *s, const char *otherwise);
-/* What --fix needs to know; stolen. */
+/* Attaches the data that --fix needs to the finding, and takes ownership of it. */
 void doctor_fix(json_t *finding, json_t *fix);
 
 const json_t *doctor_host(const Doctor *d, const char *address);          /* its entry in hosts; NULL where none */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Steps 1, 2 and 8 of the vendor's page: cluster.cnf, the installer's jar where cluster.cnf lacks what it generates,
- * and master_install.sh. What they change can neither be undone nor be done twice without anybody looking: where one of
+ * and master_install.sh. What they change can neither be undone nor be repeated unattended: where one of
  * them fails, the job has failed. */
 
 #include "install.h"
@@ -19,7 +19,7 @@
 
 /* ---- cluster.cnf ---- */
 
-/* Those of the job's nodes that it does not name as etcd nodes yet; none where that cannot be told. */
+/* Finds the job's nodes that cluster.cnf does not name as etcd nodes yet; none if that cannot be determined. */
 static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, w->install.dir), *text = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
@@ -79,7 +79,7 @@ static int extend_cnf(Work *w, char **reterr) {
 
 /* ---- the installer ---- */
 
-/* The folder is looked at again after the jar, which may have written both cluster.cnf and the script. */
+/* The folder is checked again after the jar, which may have written both cluster.cnf and the script. */
 static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
         InstallerOutput output = {};
         int r = program_run(w,

@@ -17,8 +17,8 @@ typedef struct Program {
 #define PROGRAM_JAR "installer-jar"
 #define PROGRAM_SCRIPT "master-install"
 
-/* Runs it to its end; each of its lines goes to the journal and to `output`. -EREMOTEIO: it failed; -ECANCELED;
- * -ETIME: it took too long, and was ended; else it was not run. */
+/* Runs the program to its end, sending each line to the journal and to `output`. Returns -EREMOTEIO if it failed,
+ * -ECANCELED, or -ETIME if it timed out and was stopped; other errors mean that it was not run. */
 int program_run(Work *w, const Program *p, InstallerOutput *output, char **reterr) _must_check_;
 
 /* Ends a job whose nodes another host has made members, or found to be: as succeeded, but for one whose last run of the

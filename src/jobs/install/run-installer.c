@@ -106,7 +106,7 @@ static int installer_unit_message(const Run *r, const Program *p, int output, sd
         unit_property(&u, "AddRef", "b", 1);
         unit_property(&u, "TimeoutStartUSec", "t", r->timeout);
         unit_property(&u, "TimeoutStopUSec", "t", (uint64_t) STOP_USEC);
-        unit_property(&u, "BindsTo", "as", 1, worker); /* where that is gone, PID 1 ends this one */
+        unit_property(&u, "BindsTo", "as", 1, worker); /* if that stops, PID 1 stops this one */
         unit_property(&u, "StandardInput", "s", "null");
         unit_property(&u, "StandardOutputFileDescriptor", "h", output);
         unit_property(&u, "StandardErrorFileDescriptor", "h", output);
@@ -181,7 +181,7 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
         if (run.canceled || r == -ETIMEDOUT)            /* until it has ended, it runs */
                 (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
         if (result) {
-                while (read_some(&run)) /* all processes of the unit are gone: what is in the pipe is the rest */
+                while (read_some(&run)) /* all processes of the unit have exited: what is in the pipe is the rest */
                         ;
                 if (run.used > 0)
                         end_line(&run);

@@ -7,7 +7,7 @@
 #include "basic/error.h"
 
 #define CLOCK_AHEAD_MAX (60 * USEC_PER_SEC)
-#define CLOCK_BEHIND_MAX (10 * USEC_PER_SEC) /* the start of etcd bears that */
+#define CLOCK_BEHIND_MAX (10 * USEC_PER_SEC) /* etcd tolerates this at its start */
 #define DISK_MARGIN ((uint64_t) 256 * 1024 * 1024)
 
 int preflight_host(const char *address, const HostFacts *facts, char **reterr) {
@@ -33,7 +33,7 @@ int preflight_host(const char *address, const HostFacts *facts, char **reterr) {
         return 0;
 }
 
-/* A mask is a link to /dev/null in the unit file's place, which the vendor's script does not take away. */
+/* A mask is a link to /dev/null in the unit file's place, which the vendor's script does not remove. */
 static int check_mask(const char *address, const HostFacts *facts, char **reterr) {
         const char *file = facts->unit.unit_file_state ?: "";
 

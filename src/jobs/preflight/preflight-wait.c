@@ -17,7 +17,7 @@ static int wait_while(Work *w, LockQuery ask, void *userdata, char **reterr) {
 
                 if (r <= 0)
                         return r;
-                if (!w->transaction || !w->wait || now_boot() >= deadline) /* a look waits for nobody */
+                if (!w->transaction || !w->wait || now_boot() >= deadline) /* a probe never waits */
                         return fail(reterr, -EBUSY, "%s", by);
                 work_waits(w, deadline, by);
                 r = work_sleep(w, USEC_PER_SEC);
@@ -49,7 +49,7 @@ static int locked_by_other(const Work *w, const char *host, const HostFacts *fac
         if (!job || streq(job, w->job))
                 return 0;
         r = w->transaction ? preflight_check_lock(host, job, coordinator, reterr)
-                           : 0; /* beside a look a job may well run */
+                           : 0; /* a job may run during a probe */
         if (r < 0)
                 return r;
         *ret_by = format("%s is locked by job %s of %s; see there: dhetcd show %s", host, job, coordinator ?: "?", job);

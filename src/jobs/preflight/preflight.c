@@ -318,7 +318,7 @@ static int check_admin(const Host *h, const Host *own, char **reterr) {
                     h->address, there->name, there->uid, there->gid, here->name, here->uid, here->gid);
 }
 
-/* What a new node needs not be told, since etcd does so by itself. */
+/* Returns whether the value is etcd's default, which a new node need not be given. */
 static bool is_default(const char *key, const char *value) {
         static const char *const defaults[][2] = {
                 { "heartbeat-interval", "100" },

@@ -3,23 +3,24 @@
 
 #include "jobs/work.h"
 
-/* What the worker trusts from now on: what this host's etcd trusts (of its facts), what lies beside the root client,
+/* Sets the CAs that the worker trusts: what this host's etcd trusts (of its facts), what lies beside the root client,
  * and what the configuration names. */
 int preflight_seed_trust(Work *w, const HostFacts *facts, char **reterr) _must_check_;
 
-/* An etcd client that trusts this, and no more; *facts are this host's. */
+/* Opens an etcd client that trusts only those CAs; *facts are this host's. */
 int preflight_open_etcd(Work *w, HostFacts *facts, char **reterr) _must_check_;
 /* Whether this host has room for a snapshot of etcd's data; db_size in bytes. */
 int preflight_own_disk(const HostFacts *facts, uint64_t db_size, char **reterr) _must_check_;
 
-/* Everything of it but that the plan is written down: a->hosts, which must be empty, and a->cluster_id are set. */
+/* Runs the preflight without saving the plan. Sets w->hosts, which must be empty, and w->cluster_id. */
 int preflight_probe(Work *w, char **reterr) _must_check_;
 
-/* preflight-wait.c: another job may be about to change the cluster, and what is planned now would not be true then.
- * Waits for the end of the one that holds this host, of whose facts the newest are in *facts then; and, where there is
- * a learner, of the one that holds a voter: it may be that one's. -EBUSY where nobody wants to wait, or too long. */
+/* preflight-wait.c: another job may be about to change the cluster and invalidate the plan. These wait for the job that
+ * has locked this host, refreshing *facts, and, if there is a learner, for a job that has locked a voter and may own
+ * it. They return -EBUSY if waiting is disabled or times out. */
 int preflight_wait_for_host(Work *w, HostClient *own, HostFacts *facts, char **reterr) _must_check_;
-/* -EBUSY where another job of this very host has that lock: it is stuck, and not tried again while this one works. */
+/* Returns -EBUSY if the lock belongs to another job of this host: that job is stuck, and is not retried while this one
+ * runs. */
 int preflight_check_lock(const char *host, const char *job, const char *coordinator, char **reterr) _must_check_;
 int preflight_wait_for_learner(Work *w, EtcdMembers **members, char **reterr) _must_check_;
 
@@ -32,7 +33,7 @@ int preflight_endpoints(char ***ret, char **reterr) _must_check_;
 
 /* The hosts of the plan, by the numbers in the names of the nodes: the job's nodes take the lowest that are free. */
 int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) _must_check_;
-/* One member as a host of the plan; refused where it is not as all members must be. */
+/* Adds a member to the plan as a host; fails if it does not meet the requirements for members. */
 int preflight_plan_member(Work *w, const EtcdMember *m, char **reterr) _must_check_;
 /* Returns whether the entry is the member that the job removes. */
 bool preflight_is_old_member(const Work *w, const EtcdMember *m);
@@ -42,14 +43,14 @@ int preflight_plan_old_member(Work *w, const EtcdMember *m) _must_check_;
 /* Everything that one host can be asked before anything is changed. Each failure names the host, the cause and the
  * command that fixes it. */
 
-/* Any host. */
+/* Checks what is required of every host. */
 int preflight_host(const char *address, const HostFacts *facts, char **reterr) _must_check_;
-/* A voter: its config.yaml agrees with the member list. */
+/* Checks that a voter's config.yaml agrees with the member list. */
 int preflight_member(const Work *w, const Host *h, const HostFacts *facts, char **reterr) _must_check_;
-/* A node to be added: nothing of etcd is in use there. db_size in bytes. */
+/* Checks that nothing of etcd is in use on a node to be added. db_size is in bytes. */
 int preflight_new(const Work *w, const char *address, const HostFacts *facts, uint64_t db_size,
                   char **reterr) _must_check_;
-/* The clock of `facts`, which were asked for just now, against this host's. */
+/* Compares the clock in `facts`, which must be fresh, with this host's. */
 int preflight_clock(const char *address, const HostFacts *facts, char **reterr) _must_check_;
 /* Whether etcd there reaches all other members without a proxy. */
 int preflight_proxy(const Work *w, const char *address, const HostFacts *facts, char **reterr) _must_check_;

@@ -74,7 +74,7 @@ int lost_host_recall(Work *w, const char *address, char **reterr) {
                     (!asked && !lost_host_is_listed(w, list, h)))
                         continue;
                 found = found || asked;
-                h->lost = removed || !answers(w, h); /* what has left the cluster is not asked for any more */
+                h->lost = removed || !answers(w, h); /* a host that has left the cluster is not probed */
                 if (h->lost && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
                 else if (!h->lost && asked)

@@ -32,7 +32,7 @@ static int is_removed(Work *w, Host *h, char **reterr) {
                !is_in_member_list(members, facts.config.initial_advertise_peer_urls);
 }
 
-/* As follow_outcome(). It is looked at once more when nobody else can add it. */
+/* As follow_outcome(). The host is checked once more when nobody else can add it. */
 static int follow_removal(Work *w, Host *h, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
         int r = is_removed(w, h, reterr), removed;

@@ -93,7 +93,7 @@ static bool is_of_later_job(Work *w, const Host *h) {
         return job && !streq(job, w->job);
 }
 
-/* etcd asks nobody whose job it is: what this host asked of it last may have come after the other one had looked. */
+/* etcd knows nothing of job ownership: this host's last request may have arrived after the other host's check. */
 static int undo_here(Work *w, Host *own, char **reterr) {
         int r = 0;
 

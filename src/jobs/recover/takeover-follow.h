@@ -3,6 +3,6 @@
 
 #include "jobs/work.h"
 
-/* The old host: where another one took the job over, waits until it is ended there, and brings this host, and nothing
- * but it, to the same side. 0: nobody did; recover it. Otherwise it has ended: a TxnState, or a negative errno. */
+/* On the former host: if another host took the job over, waits for its end there and brings only this host to the same
+ * outcome. Returns 0 if nobody did and the job is to be recovered; else its final TxnState, or a negative errno. */
 int takeover_follow(Work *w, const TxnLimits *limits, char **reterr) _must_check_;

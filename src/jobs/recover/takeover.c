@@ -14,7 +14,7 @@
 #include "takeover-follow.h"
 #include "undo-job.h"
 
-/* -EPERM: the job's host is not gone. One whose etcd answers is alive, whatever ssh says. */
+/* Returns -EPERM if the job's former host is still alive. It is if its etcd answers, whatever ssh says. */
 static int check_unreachable(Work *w, Host *former, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *why = NULL;
@@ -45,7 +45,7 @@ static Host *former_host(Work *w) {
 }
 
 typedef struct Taken {
-        bool succeeded; /* a host was released so: others were to be, or it was looked whether it can be rolled back */
+        bool succeeded; /* a host was unlocked as succeeded: the job was ending, or a rollback was being checked */
         bool reverted;  /* the job had succeeded, and was being rolled back */
         bool back;      /* a host was released as rolled back: no new node was in the cluster any more */
 } Taken;
@@ -80,7 +80,8 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
                         FAILPOINT("takeover", "fence", "first");
                 any = true;
         }
-        /* A rollback goes on only once it has locked every host: this one was refused, and had not told all of them. */
+        /* A rollback goes on only once it has locked every host: this one was refused, and had not notified all of
+         * them. */
         ret->reverted = ret->reverted && !released;
         FAILPOINT("takeover", "fence", "done");
         return 0;

@@ -14,10 +14,11 @@
 #include "disk/lock-file.h"
 #include "jobs/work.h"
 
-/* Called before a job is recovered. 0: recover it. Otherwise it has ended: a TxnState, or a negative errno. */
+/* Called before a job is recovered. Returns 0 to proceed, a TxnState if the job has ended, or a negative errno. */
 int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) _must_check_;
 
-/* This host lacks what it takes. A takeover that has not touched anything ends as refused; everything else fails. */
+/* Called if this host cannot work on the job. A takeover that has not touched anything ends as refused; everything else
+ * fails. */
 int takeover_not_possible(Work *w, int error, const char *why, char **reterr) _must_check_;
 
 /* Whether another host works on the transaction now, or has ended it: 1 yes, 0 no or nobody knows. */

@@ -15,9 +15,9 @@
 
 /* ---- the cluster ---- */
 
-/* 1: it is in the member list as `ret`. 0: it is not. What has its address and is not what this job added is somebody
- * else's, and stays; where it is the member that the job replaces at the same address, the node is not in the list. A
- * learner whose ID nobody was told is ours: the answer was lost. */
+/* Returns 1 if the node is in the member list, as `ret`; else 0. A member at its address that this job did not add is
+ * somebody else's, and stays; if it is the one that the job replaces in place, the node is not in the list. A learner
+ * whose ID was never received is ours: the answer was lost. */
 static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMember *found;
@@ -94,7 +94,7 @@ int undo_members(Work *w, char **reterr) {
 static int undo_host(Work *w, Host *h, char **reterr) {
         int r = h->asked_lock ? host_undo(h->client, w->job, w->config->step_timeout_usec, reterr) : 0;
 
-        if (r > 0 && !h->this_host) /* which has told it */
+        if (r > 0 && !h->this_host) /* which has logged it */
                 work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is as it was before the job", h->address);
         h->undone = r >= 0;
         return r < 0 ? r : 0;

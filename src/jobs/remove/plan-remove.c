@@ -7,7 +7,7 @@ static const Step *const steps[] = {
         &step_remove_probe,  /* nothing is changed */
         &step_remove_lock,   /* every host that answers, with a first snapshot of it */
         &step_backup,        /* etcd's data, kept */
-        &step_remove_member, /* the point of no return; the leader has moved away first */
+        &step_remove_member, /* the point of no return; leadership is handed over first */
         &step_remove_stop,   /* etcd there, its data moved aside */
         &step_finish,        /* initial-cluster and clients, on every host */
         &step_remove_verify, &step_unlock,

@@ -153,7 +153,7 @@ const Step step_remove_probe = {
         .apply = remove_probe_apply,
 };
 
-/* A job that held the hosts before may have changed the cluster. */
+/* A job that locked the hosts before may have changed the cluster. */
 static int check_planned(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         size_t planned = 0;

@@ -3,12 +3,12 @@
 
 #include "jobs/work.h"
 
-/* Its etcd is stopped and disabled, and its data moved aside. The job has locked the host. */
+/* Stops and disables the host's etcd, and moves its data aside. The job must have locked the host. */
 int remove_stop_host(Work *w, Host *h, char **reterr) _must_check_;
 
-/* What the way back of a replacement has not brought back: a member that was dead, as a sentence that the caller frees.
- * NULL: nothing, or the job is no replacement. */
+/* Returns a sentence on the dead member that the rollback of a replacement did not restore; NULL if there is none or
+ * the job is no replacement. Caller frees. */
 char *replace_missing(Work *w);
 
-/* Whether the others have a quorum without it, and those that are healthy are enough for it. */
+/* Checks that enough healthy members remain for a quorum after the removal. */
 int remove_check_quorum(Work *w, char **reterr) _must_check_;

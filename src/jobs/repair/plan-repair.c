@@ -8,7 +8,7 @@ static const Step *const steps[] = {
         &step_repair_lock,    /* every host that takes part, also from a job that has ended; a first snapshot */
         &step_repair_config,  /* initial-cluster = the voters, state "new" */
         &step_repair_owner,   /* of data directories */
-        &step_repair_verify,  /* the doctor once more: else all of it is put back */
+        &step_repair_verify,  /* runs the doctor again; a failure rolls back */
         &step_repair_learner, /* the point of no return: a learner that is removed has no way back */
         &step_unlock,
 };

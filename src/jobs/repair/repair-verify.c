@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The doctor once more: what it had found must be gone. The learner is removed only then; the locks are ours now. */
+/* Runs the doctor again: its findings must be fixed. The learner is removed only then; the locks are ours now. */
 
 #include "basic/error.h"
 #include "jobs/steps.h"

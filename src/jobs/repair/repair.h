@@ -8,5 +8,5 @@
 
 /* The findings that it fixes, [{ "id", "host", "fix" }], borrowed; remembered by repair-probe. */
 const json_t *repair_list(const Work *w);
-/* The first of that id, about that host (NULL: any); NULL where none. */
+/* Returns the first finding with that id, about that host (NULL: any); NULL where none. */
 const json_t *repair_find(const Work *w, const char *id, const char *host);

@@ -5,7 +5,7 @@
 #include "rescue.h"
 
 static const Step *const steps[] = {
-        &step_rescue_probe,   /* tells the plan; without --yes-i-lose-quorum that is the end */
+        &step_rescue_probe,   /* reports the plan; without --yes-i-lose-quorum that is the end */
         &step_rescue_lock,    /* this host alone, from the job that is stuck */
         &step_rescue_stop,    /* etcd */
         &step_rescue_data,    /* the data directory moved aside; a copy of it, or a snapshot, in its place */

@@ -3,7 +3,7 @@
 #include "basic/error.h"
 #include "rescue.h"
 
-/* One look: 1 yes, 0 no (*reterr says why), -ECANCELED. */
+/* Checks once. Returns 1 if the member is alone, 0 if not (*reterr says why), or -ECANCELED. */
 static int is_alone(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         Host *own = work_this_host(w);

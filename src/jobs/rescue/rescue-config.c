@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* initial-cluster becomes this member alone, and for one start etcd is told to forget the others. A restored snapshot
- * has forgotten them already. */
+/* initial-cluster becomes this member alone, and for one start etcd is configured to forget the others. A restored
+ * snapshot has forgotten them already. */
 
 #include "basic/error.h"
 #include "jobs/hosts.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* What a rescue finds before it changes anything: that this host is a voter, that the quorum is really lost, and what
- * there is to go on with. It tells the plan, and without --yes-i-lose-quorum that is the end. */
+ * there is to go on with. It reports the plan, and without --yes-i-lose-quorum that is the end. */
 
 #include <inttypes.h>
 
@@ -181,8 +181,8 @@ static const json_t *hosts_of_plan(const json_t *plan) {
         return json_object_get(json_object_get(plan, "plan"), "hosts");
 }
 
-/* That job may have added voters that config.yaml does not list yet. What does not tell whether it is a learner counts:
- * were it one, this member would have its quorum, and its etcd would have answered. */
+/* That job may have added voters that config.yaml does not list yet. A node not known to be a learner counts as a
+ * voter: were it one, this member would have its quorum, and its etcd would have answered. */
 static int voters_of_job(Work *w, RescueView *v, char **reterr) {
         _cleanup_json_ json_t *plan = plan_of_job(v);
         json_t *host;
@@ -202,8 +202,8 @@ static int voters_of_job(Work *w, RescueView *v, char **reterr) {
         return 0;
 }
 
-/* This member's own etcd, else any other that the root client knows: config.yaml may name members that are long gone.
- */
+/* This member's own etcd, else any other that the root client knows: config.yaml may name members that were removed
+ * long ago. */
 static int find_voters(Work *w, RescueView *v, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_strv_ char **endpoints = NULL;
@@ -227,7 +227,7 @@ static int add_lost_address(json_t *lost, const char *address) {
         return json_has_string(lost, address) ? 0 : json_array_append_new(lost, json_string(address));
 }
 
-/* The members that will be lost, and what else the stuck job has locked, for the telling at the end. */
+/* Records the members that will be lost, and the other hosts locked by the stuck job, for the final report. */
 static int remember_lost(Work *w, const RescueView *v, char **reterr) {
         _cleanup_json_ json_t *lost = json_array(), *plan = plan_of_job(v);
         const char *own = v->own->address, *address;

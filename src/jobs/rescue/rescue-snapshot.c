@@ -19,7 +19,7 @@ void rescue_snapshot_done(RescueSnapshot *s) {
 
 /* ---- finding ---- */
 
-/* What the log of a job tells of its snapshot: 1, or 0 where it has none any more. */
+/* Reads what a job's log records of its snapshot. Returns 1, or 0 if the job no longer has one. */
 static int read_job_snapshot(const char *job, RescueSnapshot *ret) {
         _cleanup_free_ char *dir = format("%s/%s", DHETCD_JOBS_DIR, job), *path = NULL;
         _cleanup_json_ json_t *records = NULL;

@@ -90,7 +90,7 @@ static int rescue_start_check(void *world, char **reterr) {
                              "acknowledge");
 }
 
-/* Canceled now or not at all: a start that was asked for comes, also when nobody waits for it any more. */
+/* The last chance to cancel: once requested, the start happens even if nobody waits for it. */
 static int rescue_start_apply(void *world, char **reterr) {
         Work *w = world;
         int r;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* etcd is stopped, and not started by a boot either: before rescue-start nobody may be answered from data that an undo
- * would take away again. */
+ * would discard. */
 
 #include "jobs/steps.h"
 #include "rescue.h"

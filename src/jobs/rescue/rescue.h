@@ -10,20 +10,21 @@
 typedef struct RescueSnapshot {
         char *job, *path;
         uint64_t bytes, usec;
-        char sha256[DIGEST_HEX_SIZE]; /* of the database; "" where no log tells */
+        char sha256[DIGEST_HEX_SIZE]; /* of the database; "" if no log records it */
 } RescueSnapshot;
 void rescue_snapshot_done(RescueSnapshot *s);
 
-/* rescue-snapshot.c: the newest of all jobs of this host, or of one (NULL: all). 1, or 0 where there is none. */
+/* rescue-snapshot.c: finds the newest snapshot of a job of this host (NULL: of any). Returns 1, or 0 if there is
+ * none. */
 int rescue_snapshot_newest(const char *job, RescueSnapshot *ret, char **reterr) _must_check_;
-/* The one that was asked for. -ENOENT where there is none. */
+/* Finds the requested snapshot. Returns -ENOENT if there is none. */
 int rescue_snapshot_find(Work *w, RescueSnapshot *ret, char **reterr) _must_check_;
-/* Its SHA-256, read from the disk now, is what the job's log says, and what etcd wrote at its end. */
+/* Checks the snapshot's SHA-256 on disk against the job's log and the hash that etcd appended. */
 int rescue_snapshot_verify(RescueSnapshot *s, char **reterr) _must_check_;
-/* That this one was verified, for take_in. */
+/* Records which snapshot was verified, for rescue_snapshot_take_in(). */
 int rescue_snapshot_remember(Work *w, const RescueSnapshot *s, char **reterr) _must_check_;
-/* Where FillDataDirectory finds it: a file that was named is copied to this job's directory, and the copy verified. It
- * belongs to somebody else: -EBADMSG where it is not the one that was remembered. */
+/* Copies a snapshot given as a file to this job's directory, for FillDataDirectory. Others may change the file, so
+ * returns -EBADMSG if the copy differs from what was verified. */
 int rescue_snapshot_take_in(Work *w, RescueSnapshot *s, char **reterr) _must_check_;
 
 /* What rescue-probe found. */
@@ -35,7 +36,7 @@ typedef struct RescueView {
         bool has_newest;
 } RescueView;
 
-/* rescue-report.c: the plan, to the journal; what to do with the members that were lost. */
+/* rescue-report.c: log the plan, and what to do with the lost members. */
 void rescue_report_plan(Work *w, const RescueView *v);
 char *rescue_command(const Work *w); /* what really does it; caller frees */
 void rescue_report_next(Work *w);
@@ -45,7 +46,7 @@ int rescue_wait_alone(Work *w, uint64_t timeout, char **reterr) _must_check_;
 
 /* rescue-start.c: starts and enables etcd, and waits until it answers; also where a part of it was done before. */
 int rescue_start_alone(Work *w, const char *step, char **reterr) _must_check_;
-/* The first part of its undo: from then on nobody is answered. */
+/* Stops etcd again, as the first part of the undo, so that no more clients are served. */
 int rescue_stop_again(Work *w, char **reterr) _must_check_;
 /* Takes force-new-cluster out of config.yaml again. */
 int rescue_stop_forcing(Work *w, const char *step, char **reterr) _must_check_;
