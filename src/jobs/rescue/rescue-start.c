@@ -7,6 +7,7 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
+#include "jobs/recover/lost-host.h"
 #include "jobs/steps.h"
 #include "rescue.h"
 
@@ -46,11 +47,10 @@ int rescue_start_alone(Work *w, const char *step, char **reterr) {
         int r;
 
         r = host_manage_unit(own->client, w->job, step, "start", timeout, reterr);
-        if (r < 0) {
+        if (r >= 0)
+                r = note_once(w, "ready", reterr);
+        else if (!host_is_unreachable(r)) /* without an answer it may have started */
                 (void) (note_once(w, "start-failed", NULL) < 0);
-                return r;
-        }
-        r = note_once(w, "ready", reterr);
         if (r >= 0 && !w->rescue.snapshot)
                 r = rescue_stop_forcing(w, step, reterr);
         if (r >= 0 && json_is_true(txn_recall(w->transaction, "enabled")))
