@@ -6,9 +6,7 @@
 
 #include "basic/error.h"
 
-#define CAUGHT_UP_MARGIN 10U               /* entries: what a healthy voter may lag under load between two questions */
-#define LATE_REQUEST (8 * USEC_PER_SEC)    /* etcd gives a request up after five seconds and two elections */
-#define LEADER_TIMEOUT (15 * USEC_PER_SEC) /* an election takes some seconds on a busy machine */
+#define LATE_REQUEST (8 * USEC_PER_SEC) /* etcd gives a request up after five seconds and two elections */
 
 /* ---- who is there ---- */
 
@@ -297,86 +295,4 @@ int cluster_forget_probe(Work *w, char **reterr) {
         int r = key ? cluster_leader(w, &leader, reterr) : -ENOMEM;
 
         return r < 0 ? r : etcd_delete(w->etcd, leader->client_url, key, ETCD_TIMEOUT, reterr);
-}
-
-/* ---- restarting ---- */
-
-/* RestartUnit on one host, and proof that it has rejoined the cluster. */
-static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
-        uint64_t begun = now_boot();
-        int r;
-
-        work_progress_of(w, h, &(Progress){ .phase = "restarting", .unit = DH_ETCD_UNIT }, "restarting %s on %s",
-                         DH_ETCD_UNIT, h->address);
-        etcd_client_disconnect(w->etcd); /* else it takes a second longer to stop */
-        r = host_manage_unit(h->client, w->job, step, "restart", w->config->step_timeout_usec, reterr);
-        if (r < 0)
-                return r;
-        r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
-        if (r < 0)
-                return r;
-        work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
-                         "%s rejoined the cluster after %.1f s", h->address,
-                         (double) (now_boot() - begun) / USEC_PER_SEC);
-        return 0;
-}
-
-/* Another voter that is in quorum now. */
-static Host *successor_of(Work *w, const Host *leader) {
-        FOREACH_VOTER (h, w)
-                if (h != leader && cluster_caught_up(w, h, CAUGHT_UP_MARGIN, NULL, NULL, NULL) > 0)
-                        return h;
-        return NULL;
-}
-
-int cluster_hand_over(Work *w, Host *leader, char **reterr) {
-        Host *next = successor_of(w, leader);
-
-        if (!next)
-                return 0; /* the only voter: its restart is an outage, as the plan said */
-        work_progress(w, "moving the leader from %s to %s", leader->address, next->address);
-        return etcd_move_leader(w->etcd, leader->client_url, next->member_id, ETCD_TIMEOUT, reterr);
-}
-
-/* The member may have lost the lead by itself meanwhile, which is as good; or nobody leads for a moment. */
-static int take_lead_from(Work *w, Host *member, char **reterr) {
-        uint64_t deadline = now_boot() + LEADER_TIMEOUT;
-
-        for (;;) {
-                _cleanup_free_ char *why = NULL;
-                Host *leader = NULL;
-                int r = cluster_leader(w, &leader, &why);
-
-                if (r >= 0 && leader != member)
-                        return 0;
-                if (r >= 0)
-                        r = cluster_hand_over(w, member, &why);
-                if (r >= 0 || r == -ECANCELED || now_boot() >= deadline)
-                        return r < 0 ? fail(reterr, r, "%s", error_text(why, r)) : 0;
-                r = work_sleep(w, POLL_INTERVAL);
-                if (r < 0)
-                        return r;
-        }
-}
-
-int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), char **reterr) {
-        Host *leader;
-        int r;
-
-        r = cluster_leader(w, &leader, reterr);
-        if (r < 0)
-                return r;
-
-        FOREACH_VOTER (h, w) {
-                if (h == leader || !wanted(w, h))
-                        continue;
-                r = restart_member(w, step, h, reterr);
-                if (r < 0)
-                        return r;
-        }
-
-        if (!wanted(w, leader))
-                return 0;
-        r = take_lead_from(w, leader, reterr);
-        return r < 0 ? r : restart_member(w, step, leader, reterr);
 }

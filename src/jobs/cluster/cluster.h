@@ -5,7 +5,8 @@
 
 #include "jobs/work.h"
 
-#define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
+#define CAUGHT_UP_MARGIN 10U /* entries: what a healthy voter may lag under load between two questions */
+#define VOTER_LAG_MAX 1000U  /* entries a voter may be behind and still be called healthy */
 
 /* Returns whether the error may be transient: no leader, no connection, or a timeout. */
 bool cluster_may_pass(int error);

@@ -217,7 +217,7 @@ static void lock_left(Doctor *d, const char *address, const HostFacts *facts) {
 
         if (!id || (there && json_find(there->open_jobs, "job", id)))
                 return;
-        f = doctor_found(d, address, "job %s of %s holds this host, %s (%s/lock.json)", id, coordinator ?: "?",
+        f = doctor_found(d, address, "job %s of %s has locked this host, %s (%s/lock.json)", id, coordinator ?: "?",
                          there ? "and has ended there, or never was" : "which does not answer", DHETCD_HOST_DIR);
         if (there) {
                 doctor_command(f, address, "busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s %s",

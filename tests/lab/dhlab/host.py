@@ -153,8 +153,8 @@ def resolve(top, inside, follow):
         if part == "..":
             at = at[:-1]
             continue
-        path = top.joinpath(*at, part)
-        if path.is_symlink() and (todo or follow):
+        path = "/".join([str(top), *at, part])
+        if (todo or follow) and os.path.islink(path):
             target = os.readlink(path)
             at = [] if target.startswith("/") else at
             todo += [x for x in target.split("/") if x and x != "."][::-1]

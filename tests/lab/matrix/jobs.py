@@ -7,7 +7,7 @@ from . import faults, oracle, points
 
 END_SECONDS = 6 * 60  # the recovery's own limit is five minutes
 REACH_SECONDS = 120
-POLL = 0.2  # seconds; who has reached a point waits there, and many labs poll
+POLL = 0.4  # seconds; who has reached a point waits there, and many labs poll
 
 
 def arm(lab, lines, host=None):
@@ -38,7 +38,7 @@ def ended(lab, job, host=None):
 
 
 def wait_end(lab, job, host=None):
-    return wait_until(f"job {job} has ended", lambda: ended(lab, job, host), END_SECONDS, every=0.2)
+    return wait_until(f"job {job} has ended", lambda: ended(lab, job, host), END_SECONDS, every=POLL)
 
 
 def wait_reached(lab, point, job, host=None):
