@@ -87,6 +87,7 @@ journal names it.
 	Members, health, no alarm, the same data on all voters, a key that was there before the job.
 
 *unlock*: nothing on the page
+	A host that was left out and has returned meanwhile gets the *finish* that it missed.
 	Notes for the report who is a member now, and what was changed of each host's files. Then it unlocks every host.
 
 # THE INSTALLER

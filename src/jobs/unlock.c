@@ -8,6 +8,7 @@
 #include "basic/files/json-file.h"
 #include "hosts.h"
 #include "jobs/cluster/cluster.h"
+#include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
 #include "steps.h"
 
@@ -58,6 +59,13 @@ static int note_result(Work *w, char **reterr) {
 
 /* ---- the step ---- */
 
+/* Comes before the snapshot, which has to show each host as the job leaves it. */
+static int unlock_check(void *world, char **reterr) {
+        int r = lost_host_catch_up(world, reterr);
+
+        return r < 0 ? r : 1;
+}
+
 static int unlock_apply(void *world, char **reterr) {
         _cleanup_free_ char *why = NULL;
         Work *w = world;
@@ -76,5 +84,6 @@ const Step step_unlock = {
         .name = "unlock",
         .title = "Releasing every host",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
+        .check = unlock_check,
         .apply = unlock_apply,
 };

@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
+#include "jobs/steps.h"
 
 bool host_is_unreachable(int error) {
         return error == -EHOSTUNREACH || error == -ETIMEDOUT || error == -ECONNRESET || error == -EACCES ||
@@ -65,7 +66,7 @@ static bool answers(Work *w, Host *h) {
 int lost_host_recall(Work *w, const char *address, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array();
         int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
-        bool found = false;
+        bool found = false, behind = work_was_begun(w, &step_finish, 0); /* then listed until lost_host_catch_up() */
 
         FOREACH_PLANNED (h, w) {
                 bool asked = streq(h->address, address), removed = h->leaves && !h->member;
@@ -75,7 +76,7 @@ int lost_host_recall(Work *w, const char *address, char **reterr) {
                         continue;
                 found = found || asked;
                 h->lost = removed || !answers(w, h); /* a host that has left the cluster is not probed */
-                if (h->lost && json_array_append_new(still, json_string(h->address)) < 0)
+                if ((h->lost || behind) && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
                 else if (!h->lost && asked)
                         r = fail(reterr, -EINVAL, "%s answers, and is not left out; run: dhetcd recover %s", address,

@@ -29,5 +29,9 @@ char *lost_host_missing(Work *w);
 /* Whether that job has left hosts out: their locks are soon released, or their hosts are off. */
 bool lost_host_is_expected(const char *job);
 
+/* Before a job that has gone forward unlocks its hosts: those that have returned, also while this worker ran, get the
+ * "finish" that they have missed, and take part again. One on which that fails is left to lost_host_follow(). */
+int lost_host_catch_up(Work *w, char **reterr) _must_check_;
+
 /* After the job has ended, brings the hosts that have returned to the same outcome, and removes them from the list. */
 int lost_host_follow(Work *w, char **reterr) _must_check_;

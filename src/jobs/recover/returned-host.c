@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A host that a job has ended without is back: it is finished or rolled back, as the others were. */
+/* A host that a job went on without is back: it is finished or rolled back, as the others were. */
 
 #include "basic/error.h"
 #include "jobs/add/finish.h"
@@ -93,6 +93,33 @@ int lost_host_follow(Work *w, char **reterr) {
                 else if (k < 0 && !host_is_unreachable(k))
                         work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, k));
                 if (k < 0 && json_array_append_new(still, json_string(h->address)) < 0)
+                        r = -ENOMEM;
+        }
+        return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
+}
+
+/* Returns whether the host takes part from here on. A lost one is asked only once its etcd is healthy: no long wait. */
+static bool finish_if_back(Work *w, Host *h) {
+        _cleanup_json_ json_t *records = NULL;
+
+        if (h->leaves || (h->lost && (!h->client_url || cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) <= 0)))
+                return !h->lost;
+        if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
+                return false;
+        if (!streq(json_get_string(json_object_get(records, "lock"), "job"), w->job))
+                return !h->lost;
+        return finish_host(w, h, /* check= */ false, NULL) >= 0;
+}
+
+int lost_host_catch_up(Work *w, char **reterr) {
+        _cleanup_json_ json_t *list = NULL, *still = json_array();
+        int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
+
+        FOREACH_PLANNED (h, w) {
+                if (r < 0 || !lost_host_is_listed(w, list, h))
+                        continue;
+                h->lost = !finish_if_back(w, h);
+                if (h->lost && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
         }
         return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);

@@ -453,6 +453,43 @@ class HostGone(RecoverCase):
         self.assert_voters(3)
 
 
+class HostReturns(RecoverCase):
+    """A new voter was left out of "finish", and returns before its job has ended."""
+
+    slow, sample = 1, 0.5
+    lab_options = {**RecoverCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
+
+    def lose_and_boot(self):
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
+        self.wait_at("forward.finish.before-intent")
+        self.addCleanup(self.disarm)
+        self.assertEqual(self.dhetcd("add", "--no-block", address(3)).returncode, 0)
+        self.wait("the node votes", self.is_reached)
+        self.lab.cut_power(NEW)
+        self.wait_at("forward.verify.applied")
+        self.wait("the others are finished", self.is_reached, 180)
+        self.lab.boot(NEW)
+        self.lab.wait_healthy(3)
+
+    def check_finished(self):
+        self.disarm()
+        self.wait_end("succeeded", 120)
+        self.assert_configs(3)
+        self.assert_nothing_left()
+        done = self.dhetcd("rollback", "--yes", self.newest_job()["job"])
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assert_unchanged(self.before, self.list_before)
+
+    def test_while_the_worker_runs(self):
+        self.lose_and_boot()
+        self.check_finished()
+
+    def test_before_a_recovery(self):
+        self.lose_and_boot()
+        self.worker("KILL")
+        self.check_finished()
+
+
 class CutShort(RecoverCase):
     """Something dies at a point that no test could hit by luck."""
 
