@@ -327,7 +327,7 @@ class Recover(RecoverCase):
         return [e for e in self.journal(job) if e.get("MESSAGE_ID") == STUCK_ID]
 
     def host_record_size(self, job):
-        return sum(p.stat().st_size for p in self.lab.host("dh2").path("/var/lib/dhetcd/host").glob(f"{job}/**/*"))
+        return sum(p.lstat().st_size for p in self.lab.host("dh2").path("/var/lib/dhetcd/host").glob(f"{job}/**/*"))
 
     def check_quiet(self, job):
         """Further tries neither cry nor write, unless ssh finds a new word for what is wrong."""
