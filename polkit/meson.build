@@ -2,8 +2,9 @@
 # Who may own the name, who may call what (D-Bus), and who may really do it (polkit).
 datadir = prefix / get_option('datadir')
 
+# Only declarations that end on their line count: the flag of a wrapped one would not be seen.
 allowed = []
-foreach name : run_command('sed', '-nE', '/METHOD_LOCAL/d; s/^ +X[(]([A-Za-z]+),.*/\\1/p',
+foreach name : run_command('sed', '-nE', '/METHOD_LOCAL/d; s/^ +X[(]([A-Za-z]+),.*[)].*/\\1/p',
     files('../src/remote/host-methods.h'), check : true).stdout().split()
   allowed += '    <allow send_destination="org.dhetcd1" send_interface="org.dhetcd1.Host" send_member="@0@"/>'.format(name)
 endforeach
