@@ -266,9 +266,9 @@ class Lab:
         def healthy():
             now = self.members()
             voters = [m for m in now["members"] if not m.get("isLearner") and m.get("name")]
-            leaders = {s["Status"]["leader"] for s in now["status"]}
+            leaders = {s["Status"].get("leader") for s in now["status"]}  # left out during an election
             return (len(voters) == len(now["members"]) == len(now["status"]) == count
-                    and len(leaders) == 1 and now)
+                    and len(leaders) == 1 and None not in leaders and now)
         return wait_until(f"{count} healthy voters", healthy, timeout, every=0.3,
                           hint=f"lab members --name {self.name}")
 
