@@ -6,16 +6,33 @@
 
 #include "string-util.h"
 
+/* clang-format off */
+#define OPTIONS(...) ((const JobOption[]){ __VA_ARGS__, {} })
+#define INSTALLER_OPTION { "installer-dir", 's', .required = true }
+#define ADDITION_OPTIONS                                \
+        { "wait", 'b' },                                \
+        { "restart", 's', { "needed", "always" } },     \
+        { "move-data-aside", 'b' },                     \
+        { "require-odd", 'b' },                         \
+        { "wait-timeout", 't' },                        \
+        { "until", 's' },                               \
+        { "window", 't' }
+/* clang-format on */
+
 static const JobTraits traits[_JOB_KIND_MAX] = {
         [JOB_ADD] = { .name = "add",
                       .action = "org.dhetcd1.add-node",
                       .nodes_max = JOB_NODES_MAX,
                       .adds = true,
+                      .queues = true,
+                      .previews = true,
+                      .options = OPTIONS(ADDITION_OPTIONS, { "gather", 'b' }, { "retry", 'b' }),
                       .doing = "adding etcd node",
                       .noun = "addition of etcd node",
                       .job_did = "added to the etcd cluster" },
         [JOB_RESCUE] = { .name = "rescue",
                          .action = "org.dhetcd1.rescue",
+                         .options = OPTIONS({ "yes-i-lose-quorum", 'b' }, { "job", 's' }, { "from-snapshot", 's' }),
                          .doing = "rescuing etcd node",
                          .noun = "rescue of etcd node",
                          .job_did = "rescued: a cluster of one voting member" },
@@ -26,31 +43,47 @@ static const JobTraits traits[_JOB_KIND_MAX] = {
                          .job_did = "fixed what the doctor found" },
         [JOB_INSTALL] = { .name = "install",
                           .action = "org.dhetcd1.install",
+                          .options = OPTIONS(INSTALLER_OPTION, { "expect", 's', { "etcd-setup-check", "success" } }),
                           .doing = "running the Deephaven installer on node",
                           .noun = "run of the Deephaven installer on node",
-                          .job_did = "the installer has run" },
+                          .job_did = "the installer has run",
+                          .synopsis = "install",
+                          .help = "Run the installer in --installer-dir=" },
         [JOB_GROW] = { .name = "grow",
                        .action = "org.dhetcd1.install",
                        .nodes_max = JOB_NODES_MAX,
                        .adds = true,
+                       .options = OPTIONS(INSTALLER_OPTION, ADDITION_OPTIONS),
                        .doing = "installing and adding etcd node",
                        .noun = "installation and addition of etcd node",
-                       .job_did = "installed, and added to the etcd cluster" },
+                       .job_did = "installed, and added to the etcd cluster",
+                       .synopsis = "grow NODE...",
+                       .help = "cluster.cnf, installer, addition, installer: the whole page" },
         [JOB_REMOVE] = { .name = "remove",
                          .action = "org.dhetcd1.remove-node",
                          .nodes_max = 1,
+                         .removes = true,
+                         .previews = true,
                          .doing = "removing etcd node",
                          .noun = "removal of etcd node",
-                         .job_did = "removed from the etcd cluster" },
+                         .job_did = "removed from the etcd cluster",
+                         .synopsis = "remove NODE",
+                         .help = "Remove a member, alive or dead, from the cluster" },
         [JOB_REPLACE] = { .name = "replace",
                           .action = "org.dhetcd1.replace-node",
                           .nodes_max = 1,
                           .adds = true,
+                          .removes = true,
+                          .previews = true,
+                          .options = OPTIONS(ADDITION_OPTIONS, { "old", 's', .required = true }),
                           .doing = "replacing a member by etcd node",
                           .noun = "replacement of a member by etcd node",
-                          .job_did = "added to the etcd cluster, in the place of another member" },
+                          .job_did = "added to the etcd cluster, in the place of another member",
+                          .synopsis = "replace OLD NEW",
+                          .help = "Put a new node in the place of a member, alive or dead" },
         [JOB_BACKUP] = { .name = "backup",
                          .action = "org.dhetcd1.backup",
+                         .queues = true,
                          .doing = "saving a snapshot of etcd's data on",
                          .noun = "backup on",
                          .job_did = "saved a snapshot of etcd's data" },
@@ -58,6 +91,13 @@ static const JobTraits traits[_JOB_KIND_MAX] = {
 
 const JobTraits *job_traits(JobKind kind) {
         return traits + (kind > JOB_ADD && kind < _JOB_KIND_MAX ? kind : JOB_ADD);
+}
+
+const JobOption *job_find_option(JobKind kind, const char *name) {
+        for (const JobOption *o = job_traits(kind)->options; o && o->name; o++)
+                if (streq(o->name, name))
+                        return o;
+        return NULL;
 }
 
 JobKind job_kind_from_string(const char *name) {

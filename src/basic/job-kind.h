@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a job may do. A new kind is a line here: JOB_NAME, and plan_name, the plan of its steps; an entry of the table
- * in job-kind.c; and a verb of dhetcd(1). */
+/* What a job may do. A new kind is a line here (JOB_NAME, and plan_name, the plan of its steps) and an entry of the
+ * table in job-kind.c, from which the daemon, the worker and the command line take all that they know of it. */
 
 #include <stdbool.h>
 
@@ -22,18 +22,37 @@
 typedef enum JobKind { JOB_KINDS(X) _JOB_KIND_MAX, _JOB_KIND_INVALID = -22 /* -EINVAL */ } JobKind;
 #undef X
 
+/* An option of the request for a job, as org.dhetcd1(5) lists them. */
+typedef struct JobOption {
+        const char *name;
+        char type;             /* D-Bus: 'b', 's', or 't' for microseconds */
+        const char *values[3]; /* the only strings that are allowed; none: any */
+        bool required;
+} JobOption;
+
 typedef struct JobTraits {
-        const char *name;    /* "add": in job.json */
-        const char *action;  /* polkit's, for who asks for it */
-        unsigned nodes_max;  /* that are named; 0: it is about this host */
-        bool adds;           /* its nodes join the cluster */
+        const char *name;         /* "add": in job.json, and the verb of dhetcd(1) */
+        const char *action;       /* polkit's, for who asks for it */
+        const JobOption *options; /* the last has no name; NULL: it takes none */
+
+        unsigned nodes_max; /* that are named; 0: it is about this host */
+        bool adds;          /* its nodes join the cluster */
+        bool removes;       /* a member leaves for good: its node or, if it also adds, the option "old" */
+        bool queues;        /* it waits for other jobs, instead of being refused */
+        bool previews;      /* "dhetcd plan" shows what it would do */
+
         const char *doing;   /* "adding etcd node"; for job_phrase(), like the next one */
         const char *noun;    /* "addition of etcd node" */
         const char *job_did; /* how a job ended well, "added to the etcd cluster" */
+
+        const char *synopsis, *help; /* of a verb that only starts it; NULL if its verb does more, in cli/dhetcd.c */
 } JobTraits;
 
 /* Returns the traits of a job kind; never NULL. */
 const JobTraits *job_traits(JobKind kind);
+
+/* Returns NULL if that kind of job takes no such option. */
+const JobOption *job_find_option(JobKind kind, const char *name);
 
 /* _JOB_KIND_INVALID for what is not known, and for NULL. */
 JobKind job_kind_from_string(const char *name);

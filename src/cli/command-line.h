@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What can stand on the command line: the verbs (dhetcd.c) and their options (options.c). It is parsed, shown by --help
- * and completed in shells out of these two tables alone. */
+/* What can stand on the command line: the verbs (dhetcd.c, job-kind.c) and their options (options.c). It is parsed, shown by --help
+ * and completed in shells out of these tables alone. */
 
 #include <stdbool.h>
 
@@ -42,8 +42,6 @@ typedef struct Verb {
         const char *synopsis, *help; /* NULL: neither shown by --help nor completed */
         Offer *offer;                /* what an argument can be; NULL: cannot be known */
 } Verb;
-
-extern const Verb verbs[]; /* the last has no name */
 
 typedef struct Option {
         const char *name;

@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <locale.h>
 
+#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
@@ -25,7 +26,7 @@ Args args = {
 
 static int verb_complete(int argc, char **argv);
 
-const Verb verbs[] = {
+static const Verb own_verbs[] = {
         { "list", 0, 0, verb_list, "list", "List the jobs (this is done without a verb, too)" },
         { "add", 1, -1, verb_add, "add NODE...", "Add hosts, by address, to the etcd cluster", offer_nodes },
         { "cluster", 0, 0, verb_cluster, "cluster", "Show the members of the cluster and their status" },
@@ -38,9 +39,6 @@ const Verb verbs[] = {
         { "unschedule", 1, 1, verb_unschedule, "unschedule NODE", "Remove a schedule", offer_scheduled },
         { "show", 1, 1, verb_show, "show JOB", "Show one job and its steps", offer_jobs },
         { "report", 1, 1, verb_report, "report JOB", "Write all that is known of a job as one HTML page", offer_jobs },
-        { "remove", 1, 1, verb_remove, "remove NODE", "Remove a member, alive or dead, from the cluster", offer_nodes },
-        { "replace", 2, 2, verb_replace, "replace OLD NEW", "Put a new node in the place of a member, alive or dead",
-          offer_nodes },
         { "backup", 0, 0, verb_backup, "backup", "Save a snapshot of etcd's data; --list: show all" },
         { "watch", 0, 1, verb_watch, "watch [JOB]", "Follow a job to its end", offer_jobs },
         { "cancel", 1, 1, verb_cancel, "cancel JOB", "Cancel a job: what it has changed is rolled back",
@@ -55,12 +53,29 @@ const Verb verbs[] = {
         { "trust", 0, 1, verb_trust, "trust HOST", "Show a host's ssh key, and pin it", offer_nodes },
         { "cnf", 1, -1, verb_cnf, "cnf show|add|check", "Show, extend, check the installer's cluster.cnf",
           offer_for_cnf },
-        { "install", 0, 0, verb_install, "install", "Run the installer in --installer-dir=" },
-        { "grow", 1, -1, verb_grow, "grow NODE...", "cluster.cnf, installer, addition, installer: the whole page",
-          offer_nodes },
         { "complete", 0, -1, verb_complete },
-        {},
 };
+
+/* Those above, then one for each kind of job that has a synopsis. The last has no name. */
+static Verb verbs[ELEMENTSOF(own_verbs) + _JOB_KIND_MAX + 1];
+
+static void collect_verbs(void) {
+        Verb *next = mempcpy(verbs, own_verbs, sizeof(own_verbs));
+
+        for (JobKind kind = 0; kind < _JOB_KIND_MAX; kind++) {
+                const JobTraits *t = job_traits(kind);
+                int addresses = (t->nodes_max > 0) + (job_find_option(kind, "old") != NULL);
+
+                if (t->synopsis)
+                        *next++ = (Verb){ .name = t->name,
+                                          .min = addresses,
+                                          .max = t->nodes_max > 1 ? -1 : addresses,
+                                          .run = verb_start,
+                                          .synopsis = t->synopsis,
+                                          .help = t->help,
+                                          .offer = offer_nodes };
+        }
+}
 
 /* One line of --help, or two where the first part is too long. */
 static void print_entry(const char *what, const char *text) {
@@ -268,6 +283,7 @@ int main(int argc, char **argv) {
         int k;
 
         (void) setlocale(LC_ALL, "");
+        collect_verbs();
         k = options_parse(argc, argv);
         if (k != EXIT_DONE)
                 return k;

@@ -6,6 +6,7 @@
 
 #include "basic/config.h"
 #include "basic/files/fs.h"
+#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "cli.h"
@@ -113,8 +114,9 @@ void offer_nodes(const Typed *typed) {
 }
 
 void offer_for_plan(const Typed *typed) {
-        if (!*typed->arguments)
-                offer_words(typed, "remove replace");
+        for (JobKind kind = 0; kind < _JOB_KIND_MAX && !*typed->arguments; kind++)
+                if (kind != JOB_ADD && job_traits(kind)->previews)
+                        offer_words(typed, job_traits(kind)->name);
         offer_nodes(typed);
 }
 

@@ -39,11 +39,10 @@ int distribute_plan(Work *w, char **reterr) {
 }
 
 bool others_were_asked(const Work *w) {
-        const Step *lock = w->kind == JOB_REMOVE   ? &step_remove_lock
-                           : w->kind == JOB_REPAIR ? &step_repair_lock
-                                                   : &step_lock;
-
-        return work_was_begun(w, lock, 0);
+        for (size_t i = 0; i < w->steps.n; i++)
+                if (w->steps.steps[i]->locks_all)
+                        return txn_was_begun(w->transaction, w->steps.steps[i]);
+        return false;
 }
 
 /* ---- what they print ---- */

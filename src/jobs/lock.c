@@ -160,5 +160,6 @@ const Step step_lock = {
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
         .undoes = "every host is as in its first snapshot, and released",
         .refuses = true,
+        .locks_all = true,
         .apply = lock_apply,
 };

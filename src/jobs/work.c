@@ -55,10 +55,10 @@ static int load_options(Work *w, const json_t *options) {
         w->wait_timeout =
                 (uint64_t) json_get_integer(options, "wait-timeout", (json_int_t) w->config->wait_timeout_usec);
         w->deadline = (uint64_t) json_get_integer(options, "deadline", 0);
-        if (w->kind == JOB_REMOVE || w->kind == JOB_REPLACE) {
-                const char *old = w->kind == JOB_REPLACE ? json_get_string(options, "old")
-                                  : w->nodes             ? w->nodes[0]
-                                                         : NULL;
+        if (job_traits(w->kind)->removes) {
+                const char *old = job_traits(w->kind)->adds ? json_get_string(options, "old")
+                                  : w->nodes                ? w->nodes[0]
+                                                            : NULL;
 
                 if (!old || address_check(old) < 0)
                         return -EBADMSG;

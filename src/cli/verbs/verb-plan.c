@@ -2,6 +2,7 @@
 
 /* dhetcd plan, dhetcd check: what a job would do, or why it would be refused. Nothing is changed. */
 
+#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "cli/pager.h"
@@ -232,8 +233,8 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
 
 /* "plan NODE…" is of "add". */
 int verb_plan(int argc, char **argv) {
-        bool replaces = streq(argv[1], "replace"),
-             named = replaces || streq(argv[1], "remove") || streq(argv[1], "add");
+        JobKind kind = job_kind_from_string(argv[1]);
+        bool named = kind >= 0, replaces = named && job_find_option(kind, "old");
 
         if (argc < 2 + named + replaces || (replaces && argc > 4)) {
                 fprintf(stderr,

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The verbs that ask for a job, then stay with it: add, grow, install, remove, rescue. */
+/* The verbs that ask for a job, then stay with it. */
 
+#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
@@ -55,25 +56,6 @@ int verb_add(int argc, char **argv) {
         return k == EXIT_DONE ? schedules_start(bus, argv[1]) : k;
 }
 
-static int start_installer(const char *kind, char **nodes) {
-        int k;
-
-        if (!args.installer_dir) {
-                fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
-                return EXIT_USAGE;
-        }
-        k = request_path("installer-dir", args.installer_dir);
-        return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
-}
-
-int verb_install(int argc, char **argv) {
-        return start_installer("install", NULL);
-}
-
-int verb_grow(int argc, char **argv) {
-        return start_installer("grow", argv + 1);
-}
-
 /* The last resort where the quorum is lost. A snapshot is that of a job, or a file. */
 int verb_rescue(int argc, char **argv) {
         const char *snapshot = args.from_snapshot;
@@ -101,12 +83,21 @@ static int ask_and_start(const char *kind, const char *old, char **nodes) {
         return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
 }
 
-int verb_remove(int argc, char **argv) {
-        return ask_and_start("remove", argv[1], argv + 1);
-}
+int verb_start(int argc, char **argv) {
+        JobKind kind = job_kind_from_string(argv[0]);
+        char **nodes = argv + 1;
 
-int verb_replace(int argc, char **argv) {
-        args.old = argv[1];
-        request_set("old", json_string(args.old));
-        return ask_and_start("replace", argv[1], argv + 2);
+        if (job_find_option(kind, "installer-dir")) {
+                if (!args.installer_dir) {
+                        fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
+                        return EXIT_USAGE;
+                }
+                if (request_path("installer-dir", args.installer_dir) != EXIT_DONE)
+                        return EXIT_FAILED;
+        }
+        if (job_find_option(kind, "old")) {
+                args.old = *nodes++;
+                request_set("old", json_string(args.old));
+        }
+        return job_traits(kind)->removes ? ask_and_start(argv[0], argv[1], nodes) : start_job_of_kind(argv[0], nodes);
 }

@@ -140,7 +140,7 @@ static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) 
         TxnState state;
         int r;
 
-        if (!job_traits(j->kind)->adds || j->kind == JOB_REPLACE)
+        if (!job_traits(j->kind)->adds || job_traits(j->kind)->removes)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is a %s, which cannot be rolled back",
                                          j->id, job_traits(j->kind)->name);
         if (j->taken_over_from)

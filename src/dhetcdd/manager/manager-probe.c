@@ -167,9 +167,8 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
         if (r <= 0)
                 return r < 0 ? r : 1;
         r = job_request_read_any(message, &q, error);
-        if (r >= 0 && q.kind != JOB_ADD && q.kind != JOB_REMOVE && q.kind != JOB_REPLACE)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "There are plans of add, remove and replace, none of %s",
+        if (r >= 0 && !job_traits(q.kind)->previews)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "No plan can be shown for %s",
                                          job_traits(q.kind)->name);
         if (r >= 0) {
                 r = job_request_window(q.options, &text);

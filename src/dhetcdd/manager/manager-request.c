@@ -13,6 +13,7 @@
 
 #define WAIT_TIMEOUT_MAX (366 * 86400 * USEC_PER_SEC)
 #define TEXT_SIZE_MAX 4096U
+#define OPTIONS_MAX 15U /* more than any kind of job has */
 
 int manager_set_error(sd_bus_error *error, int r, const char *text) {
         const char *name = r == -EINVAL                  ? DHETCD_ERROR_REFUSED
@@ -104,42 +105,7 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
         return strv_append(&q->nodes, own);
 }
 
-#define ADDITIONS (1U << JOB_ADD | 1U << JOB_GROW | 1U << JOB_REPLACE)
-#define INSTALLATIONS (1U << JOB_INSTALL | 1U << JOB_GROW)
-
-typedef struct RequestOption {
-        const char *name;
-        char type;
-        unsigned kinds;        /* of jobs, a bit for each */
-        const char *values[3]; /* of strings; none: any */
-} RequestOption;
-
-static const RequestOption known_options[] = {
-        { "wait", 'b', ADDITIONS },
-        { "restart", 's', ADDITIONS, { "needed", "always" } },
-        { "move-data-aside", 'b', ADDITIONS },
-        { "require-odd", 'b', ADDITIONS },
-        { "wait-timeout", 't', ADDITIONS },
-        { "until", 's', ADDITIONS },
-        { "window", 't', ADDITIONS },
-        { "old", 's', 1U << JOB_REPLACE },
-        { "gather", 'b', 1U << JOB_ADD },
-        { "retry", 'b', 1U << JOB_ADD }, /* of a schedule: at its next date, until it is done */
-        { "installer-dir", 's', INSTALLATIONS },
-        { "expect", 's', 1U << JOB_INSTALL, { "etcd-setup-check", "success" } },
-        { "yes-i-lose-quorum", 'b', 1U << JOB_RESCUE },
-        { "job", 's', 1U << JOB_RESCUE },
-        { "from-snapshot", 's', 1U << JOB_RESCUE },
-};
-
-static const RequestOption *find_request_option(JobKind kind, const char *name) {
-        for (size_t i = 0; i < ELEMENTSOF(known_options); i++)
-                if (streq(known_options[i].name, name) && known_options[i].kinds & 1U << kind)
-                        return known_options + i;
-        return NULL;
-}
-
-static int read_option_value(sd_bus_message *message, const RequestOption *o, json_t **ret, char **reterr) {
+static int read_option_value(sd_bus_message *message, const JobOption *o, json_t **ret, char **reterr) {
         const char *text;
         uint64_t usec;
         int r, b;
@@ -181,13 +147,13 @@ static int read_option_value(sd_bus_message *message, const RequestOption *o, js
 static int read_option(sd_bus_message *message, JobKind kind, json_t *options, char **reterr) {
         json_t *value = NULL;
         const char *name, *type;
-        const RequestOption *o;
+        const JobOption *o;
         int r;
 
         r = sd_bus_message_read_basic(message, 's', &name);
         if (r < 0)
                 return r;
-        o = find_request_option(kind, name);
+        o = job_find_option(kind, name);
         if (!o)
                 return fail(reterr, -EINVAL, "Option '%s' is not known to dhetcd " DHETCD_VERSION, SHORT(name));
         r = sd_bus_message_peek_type(message, NULL, &type);
@@ -215,7 +181,7 @@ static int read_options(sd_bus_message *message, JobKind kind, json_t *options, 
         if (r < 0)
                 return r;
         while ((r = sd_bus_message_enter_container(message, 'e', "sv")) > 0) {
-                if (++n > ELEMENTSOF(known_options))
+                if (++n > OPTIONS_MAX)
                         return fail(reterr, -EINVAL, "An option is named twice");
                 r = read_option(message, kind, options, reterr);
                 if (r >= 0)
@@ -231,12 +197,11 @@ static int check_options(JobKind kind, const json_t *options, char **reterr) {
         const char *dir = json_get_string(options, "installer-dir"), *job = json_get_string(options, "job"),
                    *snapshot = json_get_string(options, "from-snapshot"), *old = json_get_string(options, "old");
 
-        if (kind == JOB_REPLACE && !old)
-                return fail(reterr, -EINVAL, "Option 'old', the member to replace, is missing");
+        for (const JobOption *o = job_traits(kind)->options; o && o->name; o++)
+                if (o->required && !json_object_get(options, o->name))
+                        return fail(reterr, -EINVAL, "Option '%s' is missing", o->name);
         if (old && check_node(old, NULL, reterr) < 0)
                 return -EINVAL;
-        if (1U << kind & INSTALLATIONS && !dir)
-                return fail(reterr, -EINVAL, "Option 'installer-dir' is missing");
         if (dir && (*dir != '/' || strlen(dir) >= PATH_MAX || strstr(dir, "/../") || strstr(dir, "//") ||
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))
                 return fail(reterr, -EINVAL, "'%s' is no absolute path of a folder", SHORT(dir));
@@ -249,13 +214,13 @@ static int check_options(JobKind kind, const json_t *options, char **reterr) {
 }
 
 static json_t *default_options(JobKind kind, const Config *c) {
-        if (kind == JOB_BACKUP)
+        if (job_traits(kind)->adds)
+                return json_pack("{s:b, s:s, s:b, s:b, s:I}", "wait", 1, "restart", c->restart, "move-data-aside",
+                                 (int) c->move_data_aside, "require-odd", (int) c->require_odd, "wait-timeout",
+                                 (json_int_t) c->wait_timeout_usec);
+        if (job_traits(kind)->queues)
                 return json_pack("{s:I}", "wait-timeout", (json_int_t) c->wait_timeout_usec);
-        if (!job_traits(kind)->adds)
-                return json_object();
-        return json_pack("{s:b, s:s, s:b, s:b, s:I}", "wait", 1, "restart", c->restart, "move-data-aside",
-                         (int) c->move_data_aside, "require-odd", (int) c->require_odd, "wait-timeout",
-                         (json_int_t) c->wait_timeout_usec);
+        return json_object();
 }
 
 int job_request_window(json_t *options, char **reterr) {
@@ -295,7 +260,7 @@ static int parse_job_request(sd_bus_message *message, const Config *config, JobR
                 return fail(reterr, -EINVAL, "Flags must be 0");
         if (r >= 0)
                 r = check_options(q->kind, q->options, reterr);
-        q->wait = q->kind == JOB_BACKUP || (q->kind == JOB_ADD && json_is_true(json_object_get(q->options, "wait")));
+        q->wait = job_traits(q->kind)->queues && !json_is_false(json_object_get(q->options, "wait"));
         q->gather = json_is_true(json_object_get(q->options, "gather"));
         (void) json_object_del(q->options, "gather");
         return r;

@@ -184,5 +184,6 @@ const Step step_remove_lock = {
         .name = "remove-lock",
         .title = "Locking every host and taking a first snapshot",
         .refuses = true,
+        .locks_all = true,
         .apply = remove_lock_apply,
 };

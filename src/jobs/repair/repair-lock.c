@@ -36,5 +36,6 @@ const Step step_repair_lock = {
         .name = "repair-lock",
         .title = "Locking every host and taking a first snapshot",
         .refuses = true,
+        .locks_all = true,
         .apply = repair_lock_apply,
 };
