@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "jobs/add/finish.h"
 #include "jobs/cluster/cluster.h"
+#include "jobs/hosts.h"
 #include "jobs/remove/remove.h"
 #include "lost-host.h"
 
@@ -108,7 +109,8 @@ static bool finish_if_back(Work *w, Host *h) {
                 return false;
         if (!streq(json_get_string(json_object_get(records, "lock"), "job"), w->job))
                 return !h->lost;
-        return finish_host(w, h, /* check= */ false, NULL) >= 0;
+        /* The snapshot too: where "unlock" is tried again, the transaction has taken its snapshots already. */
+        return finish_host(w, h, /* check= */ false, NULL) >= 0 && snapshot_host(w, h, NULL) >= 0;
 }
 
 int lost_host_catch_up(Work *w, char **reterr) {

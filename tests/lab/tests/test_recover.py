@@ -459,14 +459,14 @@ class HostReturns(RecoverCase):
     slow, sample = 1, 0.5
     lab_options = {**RecoverCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
-    def lose_and_boot(self):
+    def lose_and_boot(self, at="forward.verify.applied"):
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
         self.wait_at("forward.finish.before-intent")
         self.addCleanup(self.disarm)
         self.assertEqual(self.dhetcd("add", "--no-block", address(3)).returncode, 0)
         self.wait("the node votes", self.is_reached)
         self.lab.cut_power(NEW)
-        self.wait_at("forward.verify.applied")
+        self.wait_at(at)
         self.wait("the others are finished", self.is_reached, 180)
         self.lab.boot(NEW)
         self.lab.wait_healthy(3)
@@ -482,6 +482,11 @@ class HostReturns(RecoverCase):
 
     def test_while_the_worker_runs(self):
         self.lose_and_boot()
+        self.check_finished()
+
+    def test_after_the_last_snapshots(self):
+        self.lose_and_boot("forward.unlock.applied")
+        self.worker("KILL")
         self.check_finished()
 
     def test_before_a_recovery(self):
