@@ -46,6 +46,9 @@ int snapshot_sink_feed(SnapshotSink *s, const void *data, size_t size) {
         if (s->bytes - s->on_its_way >= WRITE_BACK) {
                 (void) sync_file_range(s->fd, (off_t) s->on_its_way, (off_t) (s->bytes - s->on_its_way),
                                        SYNC_FILE_RANGE_WRITE);
+                /* What is on the disk by now must not push etcd's own database out of the page cache. */
+                if (s->on_its_way > 0)
+                        (void) posix_fadvise(s->fd, 0, (off_t) s->on_its_way, POSIX_FADV_DONTNEED);
                 s->on_its_way = s->bytes;
         }
         return 0;
