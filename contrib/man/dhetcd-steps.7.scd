@@ -50,6 +50,11 @@ journal names it.
 	numbers; new nodes get free ones. The package gets the present passwords, and trusts the present CA beside a new one. Undo:
 	nothing was changed.
 
+*add-early*: nothing on the page
+	*add-learner* for the job's first node, done before *trust-new-ca* restarts the members, because etcd adds no member for 5 seconds after a
+	restart. Only with a new CA and at least three members, and not in *dhetcd replace*. Undo: the learner is removed; if there is no
+	quorum for that, the members are restored first.
+
 *trust-new-ca*: nothing on the page
 	Only where the generator made a new CA: each member trusts it beside the present one, and is restarted for that, one at a time, the
 	leader last and only after it has handed over. Undo: the members' old files, without a restart.
@@ -60,7 +65,7 @@ journal names it.
 	members. On the members *finish* is tried on copies. Undo: the new node's old files.
 
 *add-learner*: "etcdctl.sh member add etcd-N --peer-urls=… --learner"
-	Where the answer is lost, the member list shows what happened. Undo: the learner is removed.
+	Skipped after *add-early*. Where the answer is lost, the member list shows what happened. Undo: the learner is removed.
 
 *start*: "enable_dh_etcd_systemd.sh" on the new node
 	The script works on the host itself, and can write only unit files and etcd's data. The data directory must be empty; with

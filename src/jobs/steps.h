@@ -7,12 +7,15 @@
 
 #include "plan.h"
 
-extern const Step step_preflight, step_lock, step_backup, step_generate, step_unpack, step_trust_new_ca,
+extern const Step step_preflight, step_lock, step_backup, step_generate, step_unpack, step_trust_new_ca, step_add_early,
         step_add_learner, step_start, step_sync, step_promote, step_finish, step_restart, step_verify, step_unlock;
 
 /* lock's own: the durable lock of every host; where the job is to wait, for so many microseconds. */
 struct Work;
 int lock_hosts(struct Work *w, uint64_t timeout, char **reterr);
+
+/* Returns the step of the job that makes its node (from 1) a learner; NULL if the job has none. */
+const Step *step_that_adds(const struct Work *w, unsigned node);
 
 extern const Step step_rescue_probe, step_rescue_lock, step_rescue_stop, step_rescue_data, step_rescue_config,
         step_rescue_start, step_rescue_release, step_rescue_verify;

@@ -56,7 +56,6 @@ static void wipe(char **s) {
 int work_open_etcd(Work *w, char **reterr) {
         _cleanup_free_ char *user = NULL, *ca = work_trust_path(w), *found_ca = NULL, *cert = NULL, *key = NULL;
         _cleanup_(wipe) char *password = NULL;
-        _cleanup_strv_ char **voters = NULL;
         int r;
 
         if (!ca)
@@ -78,8 +77,11 @@ int work_open_etcd(Work *w, char **reterr) {
                                             .key_file = w->config->etcd_key_file ?: key,
                                             .cancel_fd = w->cancel_fd },
                             &w->etcd, reterr);
-        if (r < 0)
-                return r;
+        return r < 0 ? r : work_set_voters(w);
+}
+
+int work_set_voters(Work *w) {
+        _cleanup_strv_ char **voters = NULL;
 
         FOREACH_MEMBER (h, w)
                 if (strv_append(&voters, h->client_url) < 0)

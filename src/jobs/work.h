@@ -40,6 +40,7 @@ typedef struct Host {
         bool leaves;                  /* the member that the job takes out */
         unsigned joins;               /* which of the job's nodes it is, from 1; 0: none */
         bool promoted;                /* one of the job's nodes, with a vote by now, as the newest member list said */
+        bool queried;                 /* it has answered all questions of the preflight */
         bool asked_lock;              /* it may be locked by the job */
         bool undone;                  /* nothing of the job is left there */
         bool unreachable;             /* it did not answer when it was last asked to do something */
@@ -191,6 +192,8 @@ char *work_trust_path(const Work *w);
 
 /* (Re)makes the etcd client with the root client's user and password. */
 int work_open_etcd(Work *w, char **reterr) _must_check_;
+/* Lets the client log in at the members of the plan. It keeps its connections and its token. 0 or -ENOMEM. */
+int work_set_voters(Work *w) _must_check_;
 
 /* ---- reporting ---- */
 

@@ -81,7 +81,7 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
                 return r;
         FOREACH_NEW (h, w) {
                 h->promoted = work_was_begun(w, &step_promote, h->joins); /* until the member list is read */
-                if (txn_is_open(w->transaction, work_step(w, &step_add_learner, h->joins)) ||
+                if (txn_is_open(w->transaction, step_that_adds(w, h->joins)) ||
                     txn_is_open(w->transaction, work_step(w, &step_promote, h->joins)))
                         cluster_note_late(w);
         }

@@ -16,8 +16,8 @@
 /* ---- the steps ---- */
 
 static const char *const names[] = {
-        "preflight", "lock", "backup",  "generate", "trust-new-ca", "unpack", "add-learner",
-        "start",     "sync", "promote", "finish",   "restart",      "verify", "unlock",
+        "preflight", "lock", "backup",  "generate", "add-early", "trust-new-ca", "unpack", "add-learner",
+        "start",     "sync", "promote", "finish",   "restart",   "verify",       "unlock",
 };
 
 /* With their names in a job of one node, and of two. */
@@ -69,7 +69,7 @@ static void test_steps(void **state) {
 static void test_undo(void **state) {
         for (size_t i = 0; !plan_add.steps[i]->point_of_no_return; i++) {
                 const Step *s = plan_add.steps[i];
-                bool changes = s->changes != 0 || s == &step_lock || s == &step_add_learner;
+                bool changes = s->changes != 0 || s == &step_lock || s == &step_add_early || s == &step_add_learner;
 
                 assert_int_equal(s->undoes != NULL, changes);
         }

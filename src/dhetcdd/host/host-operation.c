@@ -81,7 +81,7 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
         return make_digest(op);
 }
 
-/* Each job asks for DH_ADMIN_USER first; to find out takes a moment, and is not done again for each of its steps. */
+/* The newest answer to AdminUser, which a preflight asks for: finding out takes too long to repeat for each step. */
 static int attach_admin_user(HostOperation *op) {
         if ((op->method->flags & METHOD_ADMIN) && !streq(op->method->name, "AdminUser") && op->host->admin)
                 return json_object_set(op->request, "admin", op->host->admin) < 0 ? -ENOMEM : 0;

@@ -10,6 +10,16 @@
 #include "jobs/steps.h"
 
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */
+#define EARLY_VOTERS_MIN 3U
+#define TOO_FEW_VOTERS "the cluster has fewer than three members"
+
+/* The node of the present step. The early step is for the job's first node. */
+static Host *learner_host(Work *w) {
+        FOREACH_NEW (h, w)
+                if (h->joins == (w->step->node ?: 1))
+                        return h;
+        return NULL;
+}
 
 /* The new node in the member list, by its peer URL: 1 found, 0 not there. */
 static int find_added_member(Work *w, EtcdMember *ret, char **reterr) {
@@ -20,7 +30,7 @@ static int find_added_member(Work *w, EtcdMember *ret, char **reterr) {
         r = cluster_members(w, &members, reterr);
         if (r < 0)
                 return r;
-        found = etcd_members_find_peer(members, work_node(w)->peer_url);
+        found = etcd_members_find_peer(members, learner_host(w)->peer_url);
         if (!found)
                 return 0;
         *ret = (EtcdMember){ .id = found->id, .learner = found->learner };
@@ -32,16 +42,21 @@ static int add_learner_check(void *world, char **reterr) {
         EtcdMember m;
         int r = find_added_member(w, &m, reterr);
 
+        if (r > 0 && m.learner && m.id == learner_host(w)->member_id)
+                return skip_step(reterr, "it was added before the members were restarted");
+        if (r == 0 && learner_host(w)->member_id != 0)
+                return fail(reterr, -ENOENT, "somebody else has removed the learner %s meanwhile",
+                            learner_host(w)->address);
         if (r > 0)
                 return fail(reterr, -EEXIST, "%s became a member meanwhile, and not by this job",
-                            work_node(w)->address);
+                            learner_host(w)->address);
         return r < 0 ? r : 1;
 }
 
 static int ask_to_add(Work *w, const Host *voter, void *userdata, char **reterr) {
         uint64_t *ret_id = userdata;
 
-        return etcd_member_add_learner(w->etcd, voter->client_url, work_node(w)->peer_url, ETCD_TIMEOUT, ret_id,
+        return etcd_member_add_learner(w->etcd, voter->client_url, learner_host(w)->peer_url, ETCD_TIMEOUT, ret_id,
                                        reterr);
 }
 
@@ -50,7 +65,7 @@ static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
         EtcdMember m;
         int r, k;
 
-        r = cluster_change(w, work_node(w), ask_to_add, ret_id, reterr);
+        r = cluster_change(w, learner_host(w), ask_to_add, ret_id, reterr);
         if (r == -ECANCELED || r == -ETIMEDOUT || r == -ECONNRESET)
                 cluster_note_late(w);
         if (r >= 0 || r == -ECANCELED || r == -EACCES)
@@ -65,7 +80,7 @@ static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
 
 static int add_learner_apply(void *world, char **reterr) {
         Work *w = world;
-        Host *new = work_node(w);
+        Host *new = learner_host(w);
         uint64_t deadline = now_boot() + UNHEALTHY_TIMEOUT, id = 0;
 
         for (;;) {
@@ -95,8 +110,8 @@ static int add_learner_prove(void *world, char **reterr) {
 
         if (r < 0)
                 return r;
-        if (r == 0 || !m.learner || m.id != work_node(w)->member_id)
-                return fail(reterr, -EUCLEAN, "%s is not the learner that was added", work_node(w)->address);
+        if (r == 0 || !m.learner || m.id != learner_host(w)->member_id)
+                return fail(reterr, -EUCLEAN, "%s is not the learner that was added", learner_host(w)->address);
         return 0;
 }
 
@@ -116,3 +131,37 @@ const Step step_add_learner = {
         .apply = add_learner_apply,
         .prove = add_learner_prove,
 };
+
+/* ---- before the restarts ---- */
+
+/* etcd adds no member for 5 s after any member's restart, so the first node is added before them. Not with fewer than
+ * three voters: if one of those did not come back, the undo would have no quorum to remove the learner with. */
+static int add_early_check(void *world, char **reterr) {
+        int r;
+
+        if (work_members(world) < EARLY_VOTERS_MIN)
+                return skip_step(reterr, TOO_FEW_VOTERS);
+        r = step_trust_new_ca.check(world, reterr);
+        return r <= 0 ? r : add_learner_check(world, reterr);
+}
+
+static void add_early_foresee(void *world, StepForecast *f) {
+        f->skipped = work_members(world) < EARLY_VOTERS_MIN;
+        f->why = f->skipped ? TOO_FEW_VOTERS : "only with a new CA: after the restarts etcd would make it wait for 5 s";
+}
+
+const Step step_add_early = {
+        .name = "add-early",
+        .title = "Adding the first node as a learner before the restarts",
+        .asks = CHANGES_MEMBERS,
+        .undoes = "the learner is removed from the member list",
+        .foresee = add_early_foresee,
+        .check = add_early_check,
+        .apply = add_learner_apply,
+        .prove = add_learner_prove,
+};
+
+const Step *step_that_adds(const Work *w, unsigned node) {
+        return node == 1 && work_was_begun(w, &step_add_early, 0) ? &step_add_early
+                                                                  : work_step(w, &step_add_learner, node);
+}

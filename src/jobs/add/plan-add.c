@@ -10,6 +10,7 @@
         &step_lock,         /* on every host, with a first snapshot of it */                                           \
         &step_backup,       /* etcd's data, kept */                                                                    \
         &step_generate,     /* the vendor's package for all nodes of the job, on copies */                             \
+        &step_add_early,    /* the first learner, only where members are restarted next */                             \
         &step_trust_new_ca, /* only where the CA is new */                                                             \
         &step_unpack,       /* on the new node; a member keeps its configuration */                                    \
         &step_add_learner,  /* no vote yet */                                                                          \

@@ -50,7 +50,7 @@ static int save_apply(void *world, char **reterr) {
         if (r >= 0)
                 r = cluster_persist(w, plan_voters, NULL, reterr);
         if (r >= 0)
-                r = work_open_etcd(w, reterr); /* now it knows the voters */
+                r = work_set_voters(w);
         if (r >= 0)
                 r = preflight_own_disk(&facts, w->db_size, reterr);
         return r < 0 ? r : step_backup.apply(w, reterr);

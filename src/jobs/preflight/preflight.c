@@ -294,6 +294,11 @@ static int check_parity(Work *w, char **reterr) {
 
 /* ---- the hosts ---- */
 
+/* The vendor's scripts run here and on the new nodes. Other members are asked only if this host cannot speak for them. */
+static bool needs_admin_user(Work *w, const Host *h) {
+        return h->this_host || h->joins > 0 || !work_this_host(w)->member;
+}
+
 /* All that has to be asked of it; the clock at once, before the answer is old. */
 static int query_planned_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *clock = NULL;
@@ -304,7 +309,10 @@ static int query_planned_host(Work *w, Host *h, char **reterr) {
         r = preflight_host(h->address, &h->facts, reterr);
         k = preflight_clock(h->address, &h->facts, &clock);
         r = fail_also(reterr, r, k, clock);
-        return r < 0 ? r : host_admin_user(h->client, CALL_TIMEOUT, &h->admin, reterr);
+        if (r >= 0 && needs_admin_user(w, h))
+                r = host_admin_user(h->client, CALL_TIMEOUT, &h->admin, reterr);
+        h->queried = r >= 0;
+        return r;
 }
 
 /* The vendor's files belong to it on every node. */
@@ -367,7 +375,7 @@ static int adopt_settings(Work *w, const Host *h) {
 }
 
 static int check_planned_host(Work *w, Host *h, uint64_t db_size, char **reterr) {
-        int r = check_admin(h, work_this_host(w), reterr);
+        int r = needs_admin_user(w, h) ? check_admin(h, work_this_host(w), reterr) : 0;
 
         if (r >= 0 && h->member)
                 r = preflight_member(w, h, &h->facts, reterr);
@@ -382,7 +390,7 @@ static int check_hosts(Work *w, uint64_t db_size, char **reterr) {
 
         FOREACH_HOST (h, w) {
                 _cleanup_free_ char *why = NULL;
-                int k = h->admin.name && work_this_host(w)->admin.name ? check_planned_host(w, h, db_size, &why) : 0;
+                int k = h->queried && work_this_host(w)->queried ? check_planned_host(w, h, db_size, &why) : 0;
 
                 r = fail_also(reterr, r, k, why);
         }
@@ -407,7 +415,7 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 
-        r = work_open_etcd(w, reterr);
+        r = w->etcd ? 0 : work_open_etcd(w, reterr); /* a probe has logged in already */
         if (r >= 0)
                 r = preflight_members(w, &members, reterr);
         if (r >= 0 && !w->old)
@@ -432,7 +440,7 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
                 if (r < 0)
                         return r;
         }
-        r = work_open_etcd(w, reterr); /* now it knows the voters */
+        r = work_set_voters(w);
         if (r >= 0)
                 r = alarms_check(w, reterr);
         if (r >= 0)

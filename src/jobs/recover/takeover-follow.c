@@ -98,7 +98,7 @@ static int undo_here(Work *w, Host *own, char **reterr) {
         int r = 0;
 
         FOREACH_NEW (h, w)
-                if (r >= 0 && work_was_begun(w, &step_add_learner, h->joins) && !is_of_later_job(w, h))
+                if (r >= 0 && txn_was_begun(w->transaction, step_that_adds(w, h->joins)) && !is_of_later_job(w, h))
                         r = undo_remove_node(w, h, /* insist= */ false, reterr);
         return r < 0 ? r : host_undo(own->client, w->job, w->config->step_timeout_usec, reterr);
 }

@@ -76,19 +76,6 @@ int undo_remove_node(Work *w, Host *h, bool insist, char **reterr) {
         }
 }
 
-int undo_members(Work *w, char **reterr) {
-        int r = cluster_wait_late(w, reterr);
-
-        for (unsigned node = (unsigned) strv_length(w->nodes); node > 0; node--)
-                FOREACH_NEW (h, w) {
-                        if (r < 0 || h->joins != node || !work_was_begun(w, &step_add_learner, node))
-                                continue;
-                        h->promoted = work_was_begun(w, &step_promote, node); /* until it is known */
-                        r = undo_remove_node(w, h, /* insist= */ true, reterr);
-                }
-        return r;
-}
-
 /* ---- the hosts ---- */
 
 static int undo_host(Work *w, Host *h, char **reterr) {
@@ -98,6 +85,23 @@ static int undo_host(Work *w, Host *h, char **reterr) {
                 work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is as it was before the job", h->address);
         h->undone = r >= 0;
         return r < 0 ? r : 0;
+}
+
+int undo_members(Work *w, char **reterr) {
+        int r = cluster_wait_late(w, reterr);
+
+        for (unsigned node = (unsigned) strv_length(w->nodes); node > 0; node--)
+                FOREACH_NEW (h, w) {
+                        if (r < 0 || h->joins != node || !txn_was_begun(w->transaction, step_that_adds(w, node)))
+                                continue;
+                        h->promoted = work_was_begun(w, &step_promote, node); /* until it is known */
+                        r = undo_remove_node(w, h, /* insist= */ true, reterr);
+                }
+        /* The quorum may depend on a member that did not start with its changed files. As long as no new node was
+         * started the job cannot go forward, so the members need not wait for the removal of the learner. */
+        if (r < 0 && !work_was_begun(w, &step_start, 1))
+                (void) (on_hosts(w, is_member, undo_host, NULL) < 0);
+        return r;
 }
 
 static bool is_undone(const Work *w, const Host *h) {

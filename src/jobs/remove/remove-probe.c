@@ -134,7 +134,7 @@ static int remove_probe_apply(void *world, char **reterr) {
         if (r >= 0 && !work_this_host(w))
                 r = work_add_this_host(w, &facts, &this_host, reterr);
         if (r >= 0)
-                r = work_open_etcd(w, reterr); /* now it knows the voters */
+                r = work_set_voters(w);
         if (r >= 0)
                 r = probe_hosts(w, reterr);
         if (r >= 0)

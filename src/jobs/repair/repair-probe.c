@@ -92,7 +92,7 @@ static int save_repair_plan(Work *w, const json_t *facts, json_t *repairs, char 
                 return -ENOMEM;
         r = plan_hosts(w, facts, repairs);
         if (r >= 0)
-                r = work_open_etcd(w, reterr); /* now it knows the voters */
+                r = work_set_voters(w);
         if (r >= 0)
                 r = txn_remember(w->transaction, "repairs", json_incref(repairs), reterr);
         return r < 0 ? r : work_save_plan(w, reterr);

@@ -38,7 +38,7 @@ TAKEOVER = Way(shape="takeover", ends=("rolled-back",))
 # What the preflight or the lock asks for may still be refused.
 EARLY = Way(ends=("succeeded", "rolled-back", "refused"))
 WAYS = {
-    "host.Describe": EARLY, "host.AdminUser": EARLY, "host.TryConnect": EARLY, "host.Lock": EARLY,
+    "host.Describe": EARLY, "host.AdminUser": EARLY._replace(roles=("job", "new")), "host.TryConnect": EARLY, "host.Lock": EARLY,
     "host.Snapshot": EARLY,
     "host.Unlock": Way(ends=("succeeded",)),
     "host.Generate": Way(roles=("job",)),

@@ -30,6 +30,7 @@ class Roles(typing.NamedTuple):
 
 
 ADDING = Roles("dh1", "dh2", "dh3")  # of a job of two nodes, dh2 is the first of them, and a member in the midst of it
+ADDING_TO_THREE = Roles("dh1", "dh2", "dh4")
 TAKING_OVER = Roles("dh2", "dh3", "dh4", "dh1")
 
 

@@ -34,6 +34,7 @@ class Addition:
     shapes = {
         "same": lambda name: Adding(name, faults.ADDING, 3),
         "new": lambda name: Adding(name, faults.ADDING, 3, ca="new"),
+        "early": lambda name: Adding(name, faults.ADDING_TO_THREE, 4, ca="new"),
         "takeover": lambda name: Adding(name, faults.TAKING_OVER, 4),
     }
     steps = points.ADDITION

@@ -58,6 +58,8 @@ def shape(point, new_ca=False):
     """Of the lab that the point needs."""
     if phase_of(point) == "takeover":
         return "takeover"
+    if step_of(point) == "add-early":  # it needs three members and a new CA
+        return "early"
     return "new" if new_ca or step_of(point) in ONLY_NEW_CA else "same"
 
 

@@ -10,8 +10,8 @@ LONGEST_GAP = 5  # seconds, on a busy machine
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 ROOT = "/etc/sysconfig/deephaven/etcd/client/root"
 METRICS = "/var/lib/prometheus/node-exporter"
-STEPS = ["preflight", "lock", "backup", "generate", "trust-new-ca", "unpack", "add-learner", "start", "sync", "promote",
-         "finish", "restart", "verify", "unlock"]
+STEPS = ["preflight", "lock", "backup", "generate", "add-early", "trust-new-ca", "unpack", "add-learner", "start", "sync",
+         "promote", "finish", "restart", "verify", "unlock"]
 SCRIPTS = {  # of a new host, and how its last line begins
     "unpack-unpackage-server": "Unpacked the etcd server configuration ",
     "unpack-unpackage-client": "Unpacked ",
@@ -108,7 +108,7 @@ class GrowAsOneJob(LabCase):
         before = self.invocation("dh1")
         with self.lab.writer() as writer:
             output = self.add(address(2), address(3))
-            self.assertIn("[1/18] preflight", output)
+            self.assertIn("[1/19] preflight", output)
             self.assert_voters(3)
             self.assert_configs(3)
             self.assertEqual(self.invocation("dh1"), before, "a member was restarted that needed none")
@@ -149,6 +149,8 @@ class GrowToTheLetter(LabCase):
         job = self.newest_job()["job"]
         for step, hosts in (("trust-new-ca", 3), ("restart", 4)):
             self.check_rolling_restart([e for e in self.journal(job) if e.get("DHETCD_STEP") == step], hosts)
+        ends = [(e["DHETCD_STEP"], e["DHETCD_PHASE"]) for e in self.journal(job) if e.get("DHETCD_PHASE") in ("done", "skipped")]
+        self.assertEqual([x for x in ends if x[0].startswith("add-")], [("add-early", "done"), ("add-learner", "skipped")])
         self.check_backup(job)
 
     def owners(self, host):
@@ -256,7 +258,7 @@ class Queue(LabCase):
         self.lab.break_script("dh1", "config_generator", "hang")
         self.lab.exec("dh1", ["systemctl", "start", "--no-block", f"dhetcd-add@{address(3)}"])
         status = self.wait_status(address(3), "generate")
-        self.assertIn("[4/14] generate", status)
+        self.assertIn("[4/15] generate", status)
         self.wait("a shutdown is inhibited", lambda: "dhetcd" in self.inhibitors())
 
         refused = self.dhetcd("add", "--no-wait", address(2))

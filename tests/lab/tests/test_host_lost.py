@@ -101,7 +101,7 @@ class LostFirstOfThree(LostCase):
     nodes = (2, 3)
 
 
-@each_phase("dh1", "dh2", "dh4", "dh5")
+@each_phase("dh1", "dh2", "dh4", "dh5", steps=["add-early" if step == "add-learner" else step for step in STEPS])
 class LostOfFive(LostCase):
     lab_options = {"hosts": 5, "members": 3}
     nodes = (4, 5)

@@ -178,17 +178,52 @@ class Faults:
             events[0].done()
         self.check_undone("trust-new-ca", inject, fix, stopped=["dh3"])
 
+    def test_06_trust_new_ca_and_the_quorum_is_lost(self):
+        """dh3 does not start with the new CA, and dh2 stops just then: the learner can only go once they are back."""
+        ca, events = "/etc/etcd/dh/latest/ssl/ca.crt", []
+
+        def inject():
+            self.lab.set_switch("dh1", ca="new")
+            self.lab.exec("dh3", ["install", "-m", "0644", ca, "/run/old-ca"])
+            self.change_unit(f"ExecStartPre=/bin/sh -c 'cmp {ca} /run/old-ca || ! sleep 8'", "dh3")
+            events.append(When(self.lab, "trust-new-ca", "intent", stop_other))
+
+        def stop_other():
+            self.wait("dh3 is failing", lambda: self.lab.exec("dh3", ["pgrep", "-x", "sleep"], check=False).stdout)
+            self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
+
+        def fix():
+            self.lab.set_switch("dh1", ca=self.lab_options["switches"]["ca"])
+            self.fix_unit("dh3")
+            events[0].done()
+        self.check_undone("trust-new-ca", inject, fix, stopped=["dh2", "dh3"], says=["the undo failed, and is tried again"])
+
     # Step 7: somebody else adds a learner meanwhile; etcd takes one at a time.
     def test_07_add_learner_refused(self):
-        events = []
+        events, step = [], "add-early" if self.lab_options["switches"]["ca"] == "new" else "add-learner"
 
         self.add_foreign_learner()  # as soon as etcd takes one
         self.remove_learner()
 
         def inject():
             events.append(When(self.lab, "lock", "done", self.add_foreign_learner))
-            events.append(When(self.lab, "add-learner", "failed", self.remove_learner))
-        self.check_undone("add-learner", inject, lambda: [e.done() for e in events])
+            events.append(When(self.lab, step, "failed", self.remove_learner))
+        self.check_undone(step, inject, lambda: [e.done() for e in events])
+
+    def test_07_early_learner_is_removed(self):
+        """By somebody else, who wondered about a member that has not started."""
+        events = []
+
+        def inject():
+            self.lab.set_switch("dh1", ca="new")
+            self.lab.break_script(NEW, "config_packager", "slow")
+            events.append(When(self.lab, "unpack", "intent", self.remove_learner))
+
+        def fix():
+            self.lab.set_switch("dh1", ca=self.lab_options["switches"]["ca"])
+            self.lab.fix(NEW, "config_packager")
+            events[0].done()
+        self.check_undone("add-learner", inject, fix, says=["somebody else has removed the learner"])
 
     # Step 8
     def test_08_start_fails(self):
@@ -216,7 +251,7 @@ class Faults:
             self.lab.exec("dh3", ["sh", "-ec", "; ".join(["systemctl stop dhetcdd", *steps])])
             self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")
             fill = ["dd", "if=/dev/zero", f"of={small}/filler", "bs=1k"]
-            filled.append(When(self.lab, "add-learner", "done", lambda: self.lab.exec("dh3", fill, check=False)))
+            filled.append(When(self.lab, "unpack", "done", lambda: self.lab.exec("dh3", fill, check=False)))
 
         def fix():
             filled[0].done()

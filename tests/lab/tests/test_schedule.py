@@ -156,10 +156,10 @@ class Schedule(LabCase):
         finally:
             self.lab.fix("dh1")
         self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
-        self.assertIn('the window is too short: from "trust-new-ca" to the promotion takes about', done.stdout)
+        self.assertIn('the window is too short: from "add-early" to the promotion takes about', done.stdout)
         log = self.log_of(self.new_jobs()[0])
         self.assertEqual([r["step"] for r in log if r["type"] == "intent"][-1], "generate")
-        self.assertEqual([r["step"] for r in log if r["type"] == "failed"], ["trust-new-ca"])
+        self.assertEqual([r["step"] for r in log if r["type"] == "failed"], ["add-early"])
         self.assert_unchanged(self.before, self.list_before)
 
     def test_5_unhealthy_in_between(self):

@@ -368,10 +368,10 @@ class See(LabCase):
         own, other = (Terminal(self.lab, 120, ["bash", "--norc", "-i"]), Terminal(self.lab, 119, ["bash", "--norc", "-i"]))
         try:
             own.type(f"dhetcd add {address(3)}; echo code=$?")
-            self.wait_showing("the script hangs", lambda: "▶  4/14 generate" in own.screen(), own)
+            self.wait_showing("the script hangs", lambda: "▶  4/15 generate" in own.screen(), own)
             job = self.newest_job()["job"]
             other.type("dhetcd watch; echo code=$?")
-            self.wait_showing("it is watched", lambda: "▶  4/14 generate" in other.screen(), other)
+            self.wait_showing("it is watched", lambda: "▶  4/15 generate" in other.screen(), other)
             other.key("C-c")
             self.wait_showing("watch was left", lambda: "code=130" in other.screen(), other)
             self.assertRegex(other.screen(), rf'Job {job} continues in the background; see "dhetcd show {job}"\.\s*\n *code=130')
@@ -398,15 +398,15 @@ class See(LabCase):
         seen = set()
 
         def ended():
-            seen.update(re.findall(r"[▶✓·] +\d+/14 ([a-z-]+)", narrow.screen() + wide.screen()))
+            seen.update(re.findall(r"[▶✓·] +\d+/15 ([a-z-]+)", narrow.screen() + wide.screen()))
             return narrow.exit_code() is not None and wide.exit_code() is not None
         try:
             self.wait_showing("both terminals have seen the end", ended, narrow, wide)
             for terminal in (narrow, wide):
                 screen = terminal.screen()
                 self.assertEqual(terminal.exit_code(), SUCCEEDED, screen)
-                self.assertRegex(screen, r"✓ +1/14 preflight .*\n(.*\n)*✓ 14/14 unlock")
-                self.assertEqual(screen.count("14/14"), 1, screen)
+                self.assertRegex(screen, r"✓ +1/15 preflight .*\n(.*\n)*✓ 15/15 unlock")
+                self.assertEqual(screen.count("15/15"), 1, screen)
                 # tmux scrolls by a line when the command ends
                 self.assertEqual(terminal.screen("-S", "-").count("is done"), 1, screen)
                 self.assertLessEqual(max(map(len, screen.splitlines())), terminal.width)
@@ -437,7 +437,7 @@ class See(LabCase):
         text, _ = self.look("watch", self.newest(), user="watcher")  # no terminal: lines
         self.assertNotIn("\x1b", text)
         lines = text.splitlines()
-        self.assertEqual(len([x for x in lines if "[1/14] preflight: " in x]), 1)
+        self.assertEqual(len([x for x in lines if "[1/15] preflight: " in x]), 1)
         self.assertIn("is done", lines[-1])
         told = [x for x in self.journal(self.newest()) if x.get("DHETCD_WHAT") == "entries"]
         self.assertGreaterEqual(int(told[-1]["DHETCD_TOTAL"]), int(told[-1]["DHETCD_DONE"]))
@@ -450,7 +450,7 @@ class See(LabCase):
         messages = [e["MESSAGE"] for e in entries]
         self.assertLessEqual(len(messages), 50, "\n".join(messages))
         self.assertEqual(sorted(set(messages)), sorted(messages))
-        ends = re.findall(r"^\[(\d+)/14\] \S+: (?:.* took \d\S+|skipped: .*)$", "\n".join(messages), re.M)
+        ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.* took \d\S+|skipped: .*)$", "\n".join(messages), re.M)
         self.assertEqual(ends, [str(n) for n in range(1, 15)])
         notices = [e["MESSAGE"] for e in entries if int(e["PRIORITY"]) <= 5]
         self.assertLessEqual(len(notices), 3, notices)
