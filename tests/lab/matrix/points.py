@@ -109,4 +109,6 @@ def ends(point, fault, steps=ADDITION):
     if (step, at) == (steps.change, "before-intent"):  # locked, and nothing else
         back = {"refused", "rolled-back"}
     unwritten = (step, at, fault) == (steps.probe, "before-intent", "power-job")  # what has not begun begins after the boot
-    return back if fault in faults.FATAL and not unwritten else back | {"succeeded"}
+    # A disk fails for 3 s, which may be over before etcd's wait of 5 s is; what is written in that wait, no job depends on.
+    outlasted = step.startswith("add-") and at == "after-intent" and fault in ("enospc", "eio")
+    return back if fault in faults.FATAL and not unwritten and not outlasted else back | {"succeeded"}
