@@ -216,12 +216,12 @@ class Faults:
 
         def inject():
             self.lab.set_switch("dh1", ca="new")
-            self.lab.break_script(NEW, "config_packager", "slow")
+            self.lab.break_script(NEW, "config_packager.unpackage-server", "slow")
             events.append(When(self.lab, "unpack", "intent", self.remove_learner))
 
         def fix():
             self.lab.set_switch("dh1", ca=self.lab_options["switches"]["ca"])
-            self.lab.fix(NEW, "config_packager")
+            self.lab.fix(NEW, "config_packager.unpackage-server")
             events[0].done()
         self.check_undone("add-learner", inject, fix, says=["somebody else has removed the learner"])
 

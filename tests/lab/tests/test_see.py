@@ -451,7 +451,7 @@ class See(LabCase):
         self.assertLessEqual(len(messages), 50, "\n".join(messages))
         self.assertEqual(sorted(set(messages)), sorted(messages))
         ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.* took \d\S+|skipped: .*)$", "\n".join(messages), re.M)
-        self.assertEqual(ends, [str(n) for n in range(1, 15)])
+        self.assertEqual(ends, [str(n) for n in range(1, 16)])
         notices = [e["MESSAGE"] for e in entries if int(e["PRIORITY"]) <= 5]
         self.assertLessEqual(len(notices), 3, notices)
         self.assertIn("requested by", notices[0])
