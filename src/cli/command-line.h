@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What can stand on the command line: the verbs (dhetcd.c, job-kind.c) and their options (options.c). It is parsed, shown by --help
- * and completed in shells out of these tables alone. */
+/* What can stand on the command line: the verbs (dhetcd.c, job-kind.c) and their options (options.c). It is parsed,
+ * shown by --help and completed in shells out of these tables alone. */
 
 #include <stdbool.h>
 

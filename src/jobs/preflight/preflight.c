@@ -294,7 +294,7 @@ static int check_parity(Work *w, char **reterr) {
 
 /* ---- the hosts ---- */
 
-/* The vendor's scripts run here and on the new nodes. Other members are asked only if this host cannot speak for them. */
+/* The vendor's scripts run here and on the new nodes. Other members are asked only if this host is not one. */
 static bool needs_admin_user(Work *w, const Host *h) {
         return h->this_host || h->joins > 0 || !work_this_host(w)->member;
 }
