@@ -207,6 +207,9 @@ class LabCase(unittest.TestCase):
         """When, in microseconds of the clock that all hosts share: time.monotonic()."""
         return int(self.lab.exec(host, ["systemctl", "show", "-P", "ExecMainStartTimestampMonotonic", "dh-etcd"]).stdout)
 
+    def script_hangs(self, host):
+        return self.lab.exec(host, ["pgrep", "-x", "sleep"], check=False).returncode == 0
+
     def has_learner(self):
         return any(m.get("isLearner") for m in self.lab.members()["members"])
 

@@ -20,6 +20,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parent.parent),
 import vendor_steps as vendor  # noqa: E402
 from dhlab import CannotRun, Lab, LabError, cgroup, check, fingerprint, paths, provision, rootfs  # noqa: E402
 from dhlab import compile as compile_tree  # noqa: E402
+from dhlab.run import wait_until  # noqa: E402
 
 COMMAND = str(paths.LAB / "lab")
 PACKAGER = "/usr/illumon/latest/install/config_packager.sh"
@@ -297,6 +298,8 @@ class Power(unittest.TestCase):
                 time.sleep(2)
                 lab.boot("dh1")
                 lab.wait_healthy(3)
+                so_far = len(writer.lines())
+                wait_until("the writer has found a member again", lambda: len(writer.lines()) > so_far + 20, 20)
             self.assertGreater(writer.check()["writes"], 20)
             self.assertIn("dh-etcd", lab.journal("dh1", "-b", "-1", "-u", "dh-etcd"))
 

@@ -57,7 +57,7 @@ class Request(LabCase):
         self.lab.break_script("dh1", "master_install", "hang")
         try:
             job = self.dhetcd("grow", "--no-block", f"--installer-dir={DIR}", address(2)).stdout.strip()
-            self.wait("the installer hangs", lambda: self.lab.exec("dh1", ["pgrep", "-x", "sleep"], check=False).stdout)
+            self.wait("the installer hangs", lambda: self.script_hangs("dh1"))
             self.assertEqual(self.dhetcd("add", "--no-wait", address(3)).returncode, BUSY)
             self.assertEqual(self.dhetcd("grow", f"--installer-dir={DIR}", address(2)).returncode, BUSY)
             other = self.dhetcd("add", "--no-block", "10.128.1.99").stdout.strip()

@@ -358,12 +358,12 @@ class Faults:
         return before["dh1"]["files"], files
 
     def test_10_stop_in_start(self):
-        self.check_stopped(NEW, "enable_dh_etcd_systemd", "hang", "the learner is added", self.has_learner)
+        self.check_stopped(NEW, "enable_dh_etcd_systemd", "hang", "the script hangs", lambda: self.script_hangs(NEW))
 
     def test_10_stop_in_generate(self):
         """The script has written all that it writes, and nothing of the host has changed."""
         before, then = self.check_stopped("dh1", "config_generator", "half-hang", "the script hangs",
-                                          lambda: self.lab.exec("dh1", ["pgrep", "-x", "sleep"], check=False).stdout)
+                                          lambda: self.script_hangs("dh1"))
         self.assertEqual(then, before)
 
     # The worker is killed: PID 1 itself starts the rollback.
@@ -373,7 +373,7 @@ class Faults:
         unit = f"dhetcd-add@{address(4)}"
         try:
             self.lab.exec("dh1", ["systemctl", "start", "--no-block", unit])
-            self.wait("the learner is added", self.has_learner)
+            self.wait("the script hangs", lambda: self.script_hangs(NEW))
             self.lab.fix(NEW)
             stopped = time.monotonic_ns() // 1000
             self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"])

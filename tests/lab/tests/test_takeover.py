@@ -70,7 +70,7 @@ class Takeover(TakeoverCase):
         self.assertIn("no record of a job", self.take_over("0badcafe", REFUSED))
         job = self.begin()
         try:
-            self.wait("the learner is added", self.has_learner)
+            self.wait("the script hangs", lambda: self.script_hangs(NEW))
             self.assertIn("own", self.take_over(job, REFUSED, host="dh1"))
             self.lab.exec(NEW, ["mv", "/etc/sysconfig/deephaven/etcd/client/root", "/root/kept-client"])
             self.assertIn("root client", self.take_over(job, REFUSED, host=NEW))
@@ -93,7 +93,7 @@ class Takeover(TakeoverCase):
         before, list_before = states(self.lab), members(self.lab)
         with self.lab.writer() as writer:
             job = self.begin()
-            self.wait("the learner is added", self.has_learner)
+            self.wait("the script hangs", lambda: self.script_hangs(NEW))
             gone()
             self.lab.fix(NEW)
             self.assertIn(address(1), self.take_over(job, ROLLED_BACK))
