@@ -36,7 +36,7 @@ static int on_blob(const uint8_t *data, size_t size, void *userdata) {
         return d->stopped = d->progress ? d->progress(d->sink.bytes, answer->remaining_bytes, d->userdata) : 0;
 }
 
-/* Fills the open file; in the end its content is verified. */
+/* Fills the open file; in the end its content is synced and verified. */
 static int download(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, Download *d,
                     EtcdSnapshot *ret, char **reterr) {
         Pb__SnapshotRequest request = PB__SNAPSHOT_REQUEST__INIT;
@@ -52,6 +52,8 @@ static int download(EtcdClient *c, const char *endpoint, const char *path, uint6
         int r;
 
         r = etcd_request(c, &q, reterr);
+        if (r >= 0)
+                d->write_error = snapshot_sink_sync(&d->sink);
         if (d->write_error < 0)
                 return fail(reterr, d->write_error, "Snapshot at %s: cannot write '%s': %s", endpoint, path,
                             strerror(-d->write_error));
@@ -61,24 +63,11 @@ static int download(EtcdClient *c, const char *endpoint, const char *path, uint6
         if (r < 0)
                 return r;
 
-        r = snapshot_sink_end(&d->sink, ret->sha256);
+        r = snapshot_sink_verify(&d->sink, ret->sha256);
         if (r == -EBADMSG)
                 return fail(reterr, r, "Snapshot at %s: %" PRIu64 " bytes came, but their SHA-256 is missing or wrong",
                             endpoint, d->sink.bytes);
         ret->bytes = d->sink.bytes;
-        return r;
-}
-
-static int download_durable(EtcdClient *c, const char *endpoint, const char *path, int fd, uint64_t timeout,
-                            Download *d, EtcdSnapshot *ret, char **reterr) {
-        int r;
-
-        r = snapshot_sink_init(&d->sink, fd);
-        if (r >= 0)
-                r = download(c, endpoint, path, timeout, d, ret, reterr);
-        snapshot_sink_done(&d->sink);
-        if (r >= 0 && fsync(fd) < 0)
-                r = fail(reterr, -errno, "Snapshot: cannot write '%s': %m", path);
         return r;
 }
 
@@ -97,7 +86,10 @@ int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_
                 return fail(reterr, -errno, "Snapshot: cannot make '%s': %m", temporary);
         (void) flock(fd, LOCK_EX); /* that it is no leftover yet: fs.h */
 
-        r = download_durable(c, endpoint, path, fd, timeout, &d, &result, reterr);
+        r = snapshot_sink_init(&d.sink, fd);
+        if (r >= 0)
+                r = download(c, endpoint, path, timeout, &d, &result, reterr);
+        snapshot_sink_done(&d.sink);
         if (r >= 0) {
                 r = rename_durable(temporary, path);
                 if (r < 0)

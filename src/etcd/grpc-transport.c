@@ -15,6 +15,7 @@
 #endif
 
 #define WAIT_MSEC_MAX 1000U
+#define GATHER_NSEC 2000000
 #define READ_BUFFER (128L * 1024L)
 
 struct GrpcChannel {
@@ -208,12 +209,24 @@ static int wait_for_events(GrpcChannel *ch, const Transfer *t) {
         return 0;
 }
 
+/* Pauses when all of a stream that has arrived is read. Waking up for each TLS record slows a snapshot by a tenth. */
+static void let_data_gather(GrpcChannel *ch) {
+        long due_msec;
+        int ready;
+
+        if (curl_multi_timeout(ch->multi, &due_msec) == CURLM_OK && due_msec != 0 &&
+            curl_multi_wait(ch->multi, NULL, 0, 0, &ready) == CURLM_OK && ready == 0)
+                (void) nanosleep(&(struct timespec){ .tv_nsec = GATHER_NSEC }, NULL);
+}
+
 /* Until the transfer ends, whatever its result: *ret. */
 static int drive(GrpcChannel *ch, const Transfer *t, CURLcode *ret) {
         for (;;) {
                 const CURLMsg *message;
                 int running, left, r;
 
+                if (t->stream)
+                        let_data_gather(ch);
                 r = wait_for_events(ch, t);
                 if (r < 0)
                         return r;

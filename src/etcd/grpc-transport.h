@@ -15,7 +15,8 @@ typedef struct Transfer {
         size_t body_size;
         uint64_t deadline; /* CLOCK_BOOTTIME; the handlers may move it */
         int cancel_fd;
-        bool tls12; /* a new connection, if one is made, is of TLS 1.2 */
+        bool stream; /* a long answer: its rate counts, not its latency */
+        bool tls12;  /* a new connection, if one is made, is of TLS 1.2 */
 
         /* A negative errno ends the transfer. The value has no blanks around it; headers and trailers are one. */
         int (*on_header)(const char *name, size_t name_length, const char *value, size_t length, void *userdata);

@@ -203,6 +203,7 @@ static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, char **ret
                 .body_size = call->frame_size,
                 .deadline = call->deadline,
                 .cancel_fd = call->cancel_fd,
+                .stream = call->idle > 0,
                 .on_header = on_header,
                 .on_data = on_data,
                 .userdata = a,

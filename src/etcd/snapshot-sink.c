@@ -9,52 +9,104 @@
 
 #include "basic/files/fs.h"
 
-#define WRITE_BACK (8U << 20) /* the disk works while more arrives, and the sync in the end has little left to do */
-
 int snapshot_sink_init(SnapshotSink *s, int fd) {
-        *s = (SnapshotSink){ .fd = fd, .digest = EVP_MD_CTX_new() };
-        if (!s->digest)
+        *s = (SnapshotSink){
+                .fd = fd,
+                .digest = EVP_MD_CTX_new(),
+                .filling = malloc(SNAPSHOT_BLOCK_SIZE),
+                .full = malloc(SNAPSHOT_BLOCK_SIZE),
+        };
+        if (!s->digest || !s->filling || !s->full)
                 return -ENOMEM;
         return EVP_DigestInit_ex(s->digest, EVP_sha256(), NULL) == 1 ? 0 : -EIO;
 }
 
+static int write_block(int fd, const uint8_t *block, size_t size) {
+        int r = write_all(fd, block, size);
+
+        if (r < 0)
+                return r;
+        if (fsync(fd) < 0)
+                return -errno;
+        /* It must not push etcd's own database out of the page cache. */
+        (void) posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+        return 0;
+}
+
+static void *run_writer(void *userdata) {
+        SnapshotSink *s = userdata;
+
+        s->error = write_block(s->fd, s->full, SNAPSHOT_BLOCK_SIZE);
+        return NULL;
+}
+
+static int wait_for_writer(SnapshotSink *s) {
+        if (s->writing)
+                (void) pthread_join(s->writer, NULL);
+        s->writing = false;
+        return s->error;
+}
+
+static int start_writer(SnapshotSink *s) {
+        uint8_t *filled = s->filling;
+        int r = wait_for_writer(s);
+
+        if (r < 0)
+                return r;
+        s->filling = s->full;
+        s->full = filled;
+        s->writing = pthread_create(&s->writer, NULL, run_writer, s) == 0;
+        if (!s->writing)
+                (void) run_writer(s);
+        return 0;
+}
+
 void snapshot_sink_done(SnapshotSink *s) {
-        EVP_MD_CTX_free(s->digest);
-        s->digest = NULL;
+        (void) wait_for_writer(s);
+        EVP_MD_CTX_free(TAKE_PTR(s->digest));
+        free(TAKE_PTR(s->filling));
+        free(TAKE_PTR(s->full));
 }
 
 /* What can no longer be among the last 32 bytes is digested: first from the tail, then from the new data. */
-int snapshot_sink_feed(SnapshotSink *s, const void *data, size_t size) {
+static int digest_all_but_tail(SnapshotSink *s, const uint8_t *data, size_t size) {
         size_t all = s->tail_size + size, ripe = all > DIGEST_SIZE ? all - DIGEST_SIZE : 0;
         size_t from_tail = ripe < s->tail_size ? ripe : s->tail_size, from_data = ripe - from_tail;
-        int r;
-
-        if (size == 0)
-                return 0;
-        r = write_all(s->fd, data, size);
-        if (r < 0)
-                return r;
 
         if (EVP_DigestUpdate(s->digest, s->tail, from_tail) != 1 || EVP_DigestUpdate(s->digest, data, from_data) != 1)
                 return -EIO;
         s->tail_size -= from_tail;
         memmove(s->tail, s->tail + from_tail, s->tail_size);
-        memcpy(s->tail + s->tail_size, (const uint8_t *) data + from_data, size - from_data);
+        memcpy(s->tail + s->tail_size, data + from_data, size - from_data);
         s->tail_size += size - from_data;
-        s->bytes += size;
-
-        if (s->bytes - s->on_its_way >= WRITE_BACK) {
-                (void) sync_file_range(s->fd, (off_t) s->on_its_way, (off_t) (s->bytes - s->on_its_way),
-                                       SYNC_FILE_RANGE_WRITE);
-                /* What is on the disk by now must not push etcd's own database out of the page cache. */
-                if (s->on_its_way > 0)
-                        (void) posix_fadvise(s->fd, 0, (off_t) s->on_its_way, POSIX_FADV_DONTNEED);
-                s->on_its_way = s->bytes;
-        }
         return 0;
 }
 
-int snapshot_sink_end(SnapshotSink *s, char ret_hex[static DIGEST_HEX_SIZE]) {
+int snapshot_sink_feed(SnapshotSink *s, const void *data, size_t size) {
+        const uint8_t *rest = data;
+        int r = size > 0 ? digest_all_but_tail(s, data, size) : 0;
+
+        while (r >= 0 && size > 0) {
+                size_t used = s->bytes % SNAPSHOT_BLOCK_SIZE, room = SNAPSHOT_BLOCK_SIZE - used;
+                size_t n = size < room ? size : room;
+
+                memcpy(s->filling + used, rest, n);
+                s->bytes += n;
+                rest += n;
+                size -= n;
+                if (n == room)
+                        r = start_writer(s);
+        }
+        return r;
+}
+
+int snapshot_sink_sync(SnapshotSink *s) {
+        int r = wait_for_writer(s);
+
+        return r < 0 ? r : write_block(s->fd, s->filling, s->bytes % SNAPSHOT_BLOCK_SIZE);
+}
+
+int snapshot_sink_verify(SnapshotSink *s, char ret_hex[static DIGEST_HEX_SIZE]) {
         uint8_t digest[EVP_MAX_MD_SIZE];
         unsigned size;
 

@@ -19,6 +19,7 @@
 #include "basic/files/digest.h"
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "etcd/snapshot-sink.h"
 #include "basic/string-util.h"
 #include "etcd/etcd-client.h"
 
@@ -388,7 +389,7 @@ static void test_snapshot(EtcdClient *root) {
         printf("  %" PRIu64 " bytes in %u messages; memory grew by %ld KiB\n", s.bytes, seen.calls,
                peak_kib() - before);
         CHECK(s.bytes > 20 * MEBIBYTE && seen.done == s.bytes && seen.calls > 10 && seen.remaining == 0);
-        CHECK(!MEASURE_MEMORY || peak_kib() - before < 4096);
+        CHECK(!MEASURE_MEMORY || peak_kib() - before < (long) (2 * SNAPSHOT_BLOCK_SIZE / 1024) + 4096);
         check_snapshot_file(path, &s);
 
         seen = (Seen){ .max = MEBIBYTE };

@@ -4,6 +4,7 @@
  * own, which misbehaves in every way a scenario asks for. */
 
 #include <fcntl.h>
+#include <sys/mman.h>
 
 #include <curl/curl.h>
 #include <openssl/sha.h>
@@ -224,16 +225,20 @@ static void test_curl_errors(void **state) {
 /* The sink of a snapshot */
 
 static int sink_all(const uint8_t *data, size_t size, size_t piece, char ret_hex[static DIGEST_HEX_SIZE]) {
-        _cleanup_close_ int fd = open("/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+        _cleanup_close_ int fd = memfd_create("snapshot", MFD_CLOEXEC);
+        _cleanup_free_ uint8_t *written = malloc(size + 1);
         SnapshotSink s;
         int r = snapshot_sink_init(&s, fd);
 
         for (size_t at = 0; r >= 0 && at < size; at += piece)
                 r = snapshot_sink_feed(&s, data + at, size - at < piece ? size - at : piece);
         if (r >= 0)
-                r = snapshot_sink_end(&s, ret_hex);
+                r = snapshot_sink_sync(&s);
+        if (r >= 0)
+                r = snapshot_sink_verify(&s, ret_hex);
         assert_int_equal(s.bytes, size);
-        assert_int_equal(lseek(fd, 0, SEEK_END), size);
+        assert_int_equal(pread(fd, written, size + 1, 0), size);
+        assert_true(memcmp(written, data, size) == 0);
         snapshot_sink_done(&s);
         return r;
 }
@@ -259,6 +264,34 @@ static void test_snapshot_sink(void **state) {
                 data[i] ^= 1;
                 assert_int_equal(sink_all(data, sizeof(data), 64, hex), -EBADMSG);
                 data[i] ^= 1;
+        }
+}
+
+static void test_snapshot_blocks(void **state) {
+        for (size_t size = 3 * SNAPSHOT_BLOCK_SIZE - 1; size <= 3 * SNAPSHOT_BLOCK_SIZE + 1; size++) {
+                _cleanup_free_ uint8_t *data = malloc(size);
+                char hex[DIGEST_HEX_SIZE];
+
+                for (size_t i = 0; i < size; i++)
+                        data[i] = (uint8_t) (i % 251);
+                SHA256(data, size - DIGEST_SIZE, data + size - DIGEST_SIZE);
+                assert_int_equal(sink_all(data, size, 32771, hex), 0);
+                assert_int_equal(sink_all(data, size, size, hex), 0);
+        }
+}
+
+/* The error of a block that was written in the background is that of the next block, or of the end. */
+static void test_snapshot_disk_full(void **state) {
+        _cleanup_close_ int fd = open("/dev/full", O_WRONLY | O_CLOEXEC);
+        _cleanup_free_ uint8_t *block = calloc(1, SNAPSHOT_BLOCK_SIZE);
+
+        for (int more = 0; more <= 1; more++) {
+                _cleanup_(snapshot_sink_done) SnapshotSink s = {};
+
+                assert_int_equal(snapshot_sink_init(&s, fd), 0);
+                assert_int_equal(snapshot_sink_feed(&s, block, SNAPSHOT_BLOCK_SIZE), 0);
+                assert_int_equal(more ? snapshot_sink_feed(&s, block, SNAPSHOT_BLOCK_SIZE) : snapshot_sink_sync(&s),
+                                 -ENOSPC);
         }
 }
 
@@ -413,7 +446,8 @@ int main(void) {
                 cmocka_unit_test(test_frames_truncated),      cmocka_unit_test(test_frames_refused),
                 cmocka_unit_test(test_frames_large),          cmocka_unit_test(test_text_clean),
                 cmocka_unit_test(test_error_table),           cmocka_unit_test(test_curl_errors),
-                cmocka_unit_test(test_snapshot_sink),         cmocka_unit_test(test_scenarios),
+                cmocka_unit_test(test_snapshot_sink),         cmocka_unit_test(test_snapshot_blocks),
+                cmocka_unit_test(test_snapshot_disk_full),    cmocka_unit_test(test_scenarios),
                 cmocka_unit_test(test_hostile_token),         cmocka_unit_test(test_hostile_members),
         };
 
