@@ -236,7 +236,7 @@ int verb_plan(int argc, char **argv) {
         JobKind kind = job_kind_from_string(argv[1]);
         bool named = kind >= 0, replaces = named && job_find_option(kind, "old");
 
-        if (argc < 2 + named + replaces || (replaces && argc > 4)) {
+        if (argc < 2 + named + replaces || (replaces && argc > 4) || (named && !job_traits(kind)->previews)) {
                 fprintf(stderr,
                         "dhetcd: The form is: dhetcd plan [add] NODE..., plan remove NODE or plan replace OLD NEW\n");
                 return EXIT_USAGE;

@@ -13,7 +13,7 @@ VERBS = ("list", "add", "cluster", "plan", "check", "doctor", "schedule", "unsch
 MISUSED = {  # arguments that are too few, too many, of another verb, or no value of theirs
     "list": ["x", "--fix", "--json=yaml", "--json"],
     "add": ["", f"{address(3)} --dry-run", f"{address(3)} --on=02:00", f"{address(3)} --restart=never"],
-    "cluster": ["x", "--force"], "plan": ["", f"{address(3)} --no-block", "replace a", "remove"], "check": ["", f"{address(3)} --takeover"],
+    "cluster": ["x", "--force"], "plan": ["", f"{address(3)} --no-block", "replace a", "remove", "backup a"], "check": ["", f"{address(3)} --takeover"],
     "doctor": ["x", "--dry-run", "--all"], "schedule": [address(3), "--on=02:00", f"{address(3)} --on=02:00 --until=teatime"],
     "unschedule": ["", "a b", "--all"], "remove": ["", "a b", "x --all"], "replace": ["", "a", "a b c", "a b --all"], "show": ["", "a b", "x --force"], "report": ["", "a b", "x --on=y"],
     "watch": ["a b", "x --all"], "cancel": ["", "a b", "x --no-block"], "rollback": ["", "a b", "x --all"],
