@@ -69,10 +69,21 @@ void grpc_channel_disconnect(GrpcChannel *ch) {
         ch->multi = NULL;
 }
 
+/* Readable, closed, or no descriptor at all: each ends the call. */
+static bool is_canceled(int fd) {
+        struct pollfd p = { .fd = fd, .events = POLLIN };
+
+        return fd >= 0 && poll(&p, 1, 0) > 0;
+}
+
 static size_t on_curl_data(char *data, size_t size, size_t n, void *userdata) {
         Transfer *t = userdata;
 
-        t->handler_error = t->on_data(data, size * n, t->userdata);
+        /* An old libcurl does not return to drive() as long as there is more to read. */
+        if (t->stream && is_canceled(t->cancel_fd))
+                t->handler_error = -ECANCELED;
+        else
+                t->handler_error = t->on_data(data, size * n, t->userdata);
         return t->handler_error < 0 ? 0 : size * n;
 }
 
@@ -186,13 +197,6 @@ static int prepare(GrpcChannel *ch, Transfer *t, char **reterr) {
         return 0;
 }
 
-/* Readable, closed, or no descriptor at all: each ends the call. */
-static bool is_canceled(int fd) {
-        struct pollfd p = { .fd = fd, .events = POLLIN };
-
-        return fd >= 0 && poll(&p, 1, 0) > 0;
-}
-
 /* Waits for the network, the cancel descriptor, or the deadline. */
 static int wait_for_events(GrpcChannel *ch, const Transfer *t) {
         struct curl_waitfd extra = { .fd = t->cancel_fd, .events = CURL_WAIT_POLLIN };
@@ -289,6 +293,9 @@ int curl_error_to_errno(CURLcode code, long os_errno, const char *text) {
                 return -ENOMEM;
         case CURLE_SSL_CONNECT_ERROR:
                 return contains_any(text, ended) ? -ECONNRESET : -EKEYREJECTED;
+#if LIBCURL_VERSION_NUM < 0x073e00 /* 7.62 made it one with the next */
+        case CURLE_SSL_CACERT:
+#endif
         case CURLE_PEER_FAILED_VERIFICATION:
         case CURLE_SSL_CERTPROBLEM:
         case CURLE_SSL_CACERT_BADFILE:
@@ -347,6 +354,8 @@ static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, char **reterr) 
                 return explain_transfer_failure(ch, t, t->handler_error, reterr);
         if (code != CURLE_OK)
                 return explain_curl(ch, t, code, reterr);
+        if (!t->answered)
+                return explain_curl(ch, t, CURLE_GOT_NOTHING, reterr);
 
         (void) curl_easy_getinfo(ch->easy, CURLINFO_RESPONSE_CODE, &t->http_status);
         (void) curl_easy_getinfo(ch->easy, CURLINFO_HTTP_VERSION, &version);

@@ -160,11 +160,6 @@ static const char *check_answer(const GrpcCall *call, Answer *a, char *buffer, s
         }
         if (!a->is_grpc)
                 return "something that is not gRPC";
-        /* What failed has no message. A stream may have failed after some: a snapshot ends with its own checksum. */
-        if (CURL_LOSES_STATUS && a->status < 0 && a->frames.messages > 0)
-                a->status = GRPC_OK;
-        if (a->status < 0)
-                return "no status";
         if (a->status == GRPC_OK && grpc_frames_end(&a->frames) < 0)
                 return a->frames.why;
         if (a->status == GRPC_OK && call->idle == 0 && a->frames.messages != 1)
@@ -226,6 +221,14 @@ static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, char **ret
                             a->frames.why);
         if (r < 0)
                 return r;
+
+        /* What failed has no message. A stream may have failed after some: a snapshot ends with its own checksum. */
+        if (CURL_LOSES_STATUS && a->status < 0 && a->frames.messages > 0 && grpc_frames_end(&a->frames) >= 0)
+                a->status = GRPC_OK;
+        /* An old libcurl takes a closed connection for the end of the answer. The request may have been carried out. */
+        if (a->status < 0 && a->is_grpc)
+                return fail(reterr, -ECONNRESET, "%s at %s: the answer ended with no status", transfer.what,
+                            grpc_channel_endpoint(ch));
 
         why = check_answer(call, a, buffer, sizeof(buffer));
         if (why)

@@ -2,8 +2,8 @@
 #pragma once
 
 /* Where the bytes of a snapshot go: into a file, and, but for the last 32, through a SHA-256, which the last 32 must
- * be. A thread writes and syncs one block while the next arrives: one sync of the whole file in the end would take long,
- * and hold up the syncs of an etcd on the same disk. */
+ * be. A thread writes and syncs one block while the next arrives: one sync of the whole file in the end would take
+ * long, and hold up the syncs of an etcd on the same disk. */
 
 #include <pthread.h>
 #include <stdbool.h>
