@@ -19,7 +19,7 @@ endif
 
 libsystemd = dependency('libsystemd', version : '>= 239')
 libcurl = dependency('libcurl', version : '>= 7.61')
-jansson = dependency('jansson')
+jansson = dependency('jansson', version : '>= 2.11')
 libarchive = dependency('libarchive')
 libyaml = dependency('yaml-0.1')
 protobuf_c = dependency('libprotobuf-c')

@@ -286,6 +286,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 
 *--retry*
 	With *schedule*: where the job did not succeed, try again at the next date, like the Saturday after. The next three dates are shown.
+	It needs systemd 244 or newer.
 
 *--no-check*
 	With *schedule*: do not check everything now.

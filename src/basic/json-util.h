@@ -71,3 +71,11 @@ static inline char *json_to_text(const json_t *json, size_t flags) {
         text[size] = '\0';
         return TAKE_PTR(text);
 }
+
+#if JANSSON_VERSION_HEX < 0x020d00 /* 2.13 */
+static inline int json_object_update_new(json_t *object, json_t *other) {
+        _cleanup_json_ json_t *taken = other;
+
+        return json_object_update(object, taken);
+}
+#endif

@@ -44,13 +44,18 @@ typedef struct Follow {
 
 #define ERROR_SHUTTING_DOWN "org.freedesktop.systemd1.ShuttingDown" /* of whoever would start the daemon */
 
+static void disconnect_bus(Follow *f) {
+        sd_bus_close(f->bus);
+        f->bus = sd_bus_unref(f->bus);
+}
+
 static void follow_done(Follow *f) {
         sd_bus_slot_unref(f->ask_slot);
         sd_bus_slot_unref(f->cancel_slot);
         sd_event_source_unref(f->tick);
         live_free(f->live);
         journal_follow_free(f->journal);
-        sd_bus_close_unref(f->bus);
+        disconnect_bus(f);
         sd_event_unref(f->event);
         free(f->text);
         free(f->end);
@@ -177,6 +182,8 @@ static void on_state(Follow *f, const char *state, const char *text) {
         f->leave_at = now_boot() + LAST_LINE_USEC;
         if (!f->journal || !shows_lines())
                 (void) sd_event_exit(f->event, 0);
+        else /* the last line is usually there already */
+                (void) sd_event_source_set_time(f->tick, now_boot());
 }
 
 static int on_job_changed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
@@ -232,7 +239,7 @@ static int connect_bus(Follow *f) {
         int r;
 
         f->cancel_slot = sd_bus_slot_unref(f->cancel_slot);
-        f->bus = sd_bus_close_unref(f->bus);
+        disconnect_bus(f);
         r = client_connect(&f->bus);
         if (r >= 0)
                 r = sd_bus_attach_event(f->bus, f->event, SD_EVENT_PRIORITY_NORMAL);

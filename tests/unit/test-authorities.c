@@ -41,7 +41,7 @@ static char *take_text(BIO *bio) {
 static char *key_text(EVP_PKEY *key, const char *password) {
         BIO *bio = BIO_new(BIO_s_mem());
 
-        assert_true(PEM_write_bio_PKCS8PrivateKey(bio, key, password ? EVP_aes_128_cbc() : NULL, password,
+        assert_true(PEM_write_bio_PKCS8PrivateKey(bio, key, password ? EVP_aes_128_cbc() : NULL, (char *) password,
                                                   password ? (int) strlen(password) : 0, NULL, NULL));
         return take_text(bio);
 }

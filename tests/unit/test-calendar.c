@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <string.h>
+
+#include "basic/process.h"
 #include "cli/verbs/calendar.h"
 #include "test-util.h"
 
@@ -34,13 +37,19 @@ static void test_parse(void **state) {
 }
 
 static void test_dates(void **state) {
+        _cleanup_free_ char *help = NULL;
         uint64_t dates[3];
-        int r = calendar_dates("2026-11-28 02:00:00 UTC", 1795000000 * SEC, dates, 3);
+        int r = calendar_next("2100-01-01 02:00 UTC", dates);
 
         if (r == -ENOENT)
                 skip();
         assert_int_equal(r, 1);
-        assert_int_equal(dates[0], 1795831200 * SEC);
+        assert_int_equal(dates[0], 4102452000 * SEC);
+        assert_int_equal(calendar_next("1999-01-01", dates), 0);
+        assert_int_equal(calendar_next("yesterday-ish", dates), -EINVAL);
+        assert_int_equal(program_read((const char *const[]){ "systemd-analyze", "--help", NULL }, 10, &help), 0);
+        if (!strstr(help, "--base-time"))
+                skip();
         assert_int_equal(calendar_dates("Sat 02:00 UTC", 1795000000 * SEC, dates, 3), 3);
         assert_int_equal(dates[0], 1795226400 * SEC);
         assert_int_equal(dates[2] - dates[1], 7 * 86400 * SEC);
@@ -48,8 +57,20 @@ static void test_dates(void **state) {
         assert_int_equal(calendar_dates("1999-01-01", 1795000000 * SEC, dates, 3), 0);
 }
 
+/* The systemd-analyze of RHEL 8 cannot look back, so it is not asked. */
+static void test_fixed_date(void **state) {
+        uint64_t date;
+
+        assert_int_equal(setenv("PATH", "/nowhere", 1), 0);
+        assert_int_equal(calendar_dates("2026-11-28 02:00:00 UTC", 1795831199 * SEC, &date, 1), 1);
+        assert_int_equal(date, 1795831200 * SEC);
+        assert_int_equal(calendar_dates("2026-11-28 02:00:00 UTC", 1795831200 * SEC, &date, 1), 0);
+        assert_int_equal(calendar_dates("2026-11-28 02:00:00 UTC x", 0, &date, 1), -ENOENT);
+}
+
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_parse), cmocka_unit_test(test_dates) };
+        const struct CMUnitTest tests[] = { cmocka_unit_test(test_parse), cmocka_unit_test(test_dates),
+                                            cmocka_unit_test(test_fixed_date) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

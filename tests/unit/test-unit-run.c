@@ -57,7 +57,7 @@ static int on_hang_up(sd_event_source *s, void *userdata) {
         sd_event_source_unref(s);
         (void) sd_bus_flush(f->server);
         sd_bus_close(f->server);
-        return sd_event_exit(f->server_event, 0);
+        return 0;
 }
 
 static void hang_up(Fixture *f) {
@@ -134,7 +134,10 @@ static const sd_bus_vtable systemd[] = {
 /* ---- the fixture ---- */
 
 static void *serve(void *userdata) {
-        (void) sd_event_loop(((Fixture *) userdata)->server_event);
+        Fixture *f = userdata;
+
+        while (sd_bus_is_open(f->server) > 0 && sd_event_run(f->server_event, UINT64_MAX) >= 0)
+                ;
         return NULL;
 }
 
@@ -156,7 +159,6 @@ static int setup(void **state) {
         assert_true(sd_bus_start(f->server) >= 0);
         assert_true(sd_bus_attach_event(f->server, f->server_event, 0) >= 0);
         assert_true(sd_bus_add_object_vtable(f->server, NULL, SYSTEMD_PATH, SYSTEMD_MANAGER, systemd, f) >= 0);
-        assert_true(sd_bus_set_exit_on_disconnect(f->server, true) >= 0);
         assert_int_equal(pthread_create(&f->thread, NULL, serve, f), 0);
 
         assert_true(sd_bus_new(&f->client) >= 0);

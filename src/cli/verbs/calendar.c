@@ -9,12 +9,11 @@
 
 #define CALENDAR_SECONDS 10U
 
-/* "Sat 2026-11-28 02:00:00 UTC"; 0 for anything else. */
+/* "2026-11-28 02:00:00 UTC"; 0 for anything else. */
 static uint64_t parse_utc(const char *text) {
         struct tm tm = {};
-        /* The day of the week is English, which strptime() takes in an English locale alone. */
-        const char *end = strptime(text + strcspn(text, " \n"), " %Y-%m-%d %H:%M:%S UTC", &tm);
-        time_t at = end ? timegm(&tm) : (time_t) -1;
+        const char *end = strptime(text, " " CALENDAR_FIXED_DATE, &tm);
+        time_t at = end && (*end == '\0' || *end == '\n') ? timegm(&tm) : (time_t) -1;
 
         return at > 0 ? (uint64_t) at * USEC_PER_SEC : 0;
 }
@@ -35,24 +34,36 @@ size_t calendar_parse(const char *output, uint64_t *ret, size_t n) {
                 value += 1 + strspn(value + 1, " ");
                 if (strncmp(p, "Next elapse", 11) != 0 && strncmp(p, "Iter", 4) != 0 && strncmp(p, "(in UTC)", 8) != 0)
                         continue;
-                ret[found] = parse_utc(value);
+                /* The day of the week is English, which strptime() takes in an English locale alone. */
+                ret[found] = parse_utc(value + strcspn(value, " \n"));
                 if (ret[found] > 0)
                         found++;
         }
         return found;
 }
 
-int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) {
-        _cleanup_free_ char *iterations = format("--iterations=%zu", n), *output = NULL;
-        _cleanup_free_ char *base = format("--base-time=@%llu", (unsigned long long) (after / USEC_PER_SEC));
-        int r;
+static int ask_systemd(const char *const *argv, uint64_t *ret, size_t n) {
+        _cleanup_free_ char *output = NULL;
+        int r = program_read(argv, CALENDAR_SECONDS, &output);
 
-        if (!iterations || !base)
-                return -ENOMEM;
-        r = program_read((const char *const[]){ "systemd-analyze", "--no-pager", iterations, base, "calendar", "--",
-                                                event, NULL },
-                         CALENDAR_SECONDS, &output);
         if (r != 0)
                 return r < 0 ? r : -EINVAL;
         return (int) calendar_parse(output, ret, n);
+}
+
+int calendar_next(const char *event, uint64_t *ret) {
+        return ask_systemd((const char *const[]){ "systemd-analyze", "calendar", "--", event, NULL }, ret, 1);
+}
+
+int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) {
+        _cleanup_free_ char *iterations = format("--iterations=%zu", n);
+        _cleanup_free_ char *base = format("--base-time=@%llu", (unsigned long long) (after / USEC_PER_SEC));
+
+        ret[0] = parse_utc(event);
+        if (ret[0] > 0)
+                return ret[0] > after;
+        if (!iterations || !base)
+                return -ENOMEM;
+        return ask_systemd((const char *const[]){ "systemd-analyze", iterations, base, "calendar", "--", event, NULL },
+                           ret, n);
 }

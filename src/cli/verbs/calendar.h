@@ -6,9 +6,14 @@
 
 #include "basic/cleanup.h"
 
-/* The first `n` dates (CLOCK_REALTIME, microseconds) of a calendar event that come after `after`, as systemd itself
- * works them out: systemd-analyze calendar, of systemd 244 or later. Returns how many there are, at most n; -EINVAL
- * for what is no calendar event, -ENOENT where there is no systemd-analyze. */
+#define CALENDAR_FIXED_DATE "%Y-%m-%d %H:%M:%S UTC" /* an event that occurs once, for strftime() */
+
+/* The next date (CLOCK_REALTIME, microseconds) of a calendar event, as systemd-analyze works it out. Returns 1, or 0
+ * where none is to come; -EINVAL for what is no calendar event, -ENOENT where there is no systemd-analyze. */
+int calendar_next(const char *event, uint64_t *ret) _must_check_;
+
+/* Likewise the first `n` dates that come after `after`; returns how many there are. Before systemd 244 it returns
+ * -EINVAL for every event but a fixed date. */
 int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) _must_check_;
 
 /* Parses up to n dates from the output of systemd-analyze calendar. Returns their number. */

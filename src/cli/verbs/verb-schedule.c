@@ -29,8 +29,15 @@ static int list_schedules(void);
 /* ---- asking ---- */
 
 static int find_dates(const char *on, uint64_t *dates, size_t n) {
-        int r = calendar_dates(on, now_real(), dates, n);
+        int r = calendar_next(on, dates);
 
+        if (r > 0 && n > 1) {
+                r = calendar_dates(on, now_real(), dates, n);
+                if (r == -EINVAL) {
+                        fprintf(stderr, "dhetcd: --retry needs systemd 244 or newer; schedule it without\n");
+                        return r;
+                }
+        }
         if (r > 0)
                 return r;
         if (r == -ENOENT)
@@ -105,7 +112,7 @@ static int fix_date(uint64_t usec) {
         time_t seconds = (time_t) (usec / USEC_PER_SEC);
         struct tm tm;
 
-        if (!gmtime_r(&seconds, &tm) || strftime(text, sizeof(text), "%Y-%m-%d %H:%M:%S UTC", &tm) == 0)
+        if (!gmtime_r(&seconds, &tm) || strftime(text, sizeof(text), CALENDAR_FIXED_DATE, &tm) == 0)
                 return client_fail(-ERANGE);
         args.on = text;
         return EXIT_DONE;
@@ -234,7 +241,7 @@ static int check_schedule_date(const json_t *schedule, const char *node) {
         }
         r = calendar_dates(on, now - LATE_MAX, &date, 1);
         if (r < 0)
-                return client_fail(r);
+                return report_missed(node, on, "systemd-analyze cannot say whether that is now");
         if (r == 0 || date > now + USEC_PER_SEC)
                 return report_missed(node, on, "this is more than a minute later");
         if (window_is_over(json_get_string(schedule, "until"), date))

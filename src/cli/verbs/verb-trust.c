@@ -70,7 +70,7 @@ static int find_out(Trust *t) {
         if (r >= 0)
                 r = lookup_known_keys(t, GLOBAL_KNOWN_HOSTS);
         if (r == -ENOENT) {
-                fprintf(stderr, "dhetcd: ssh-keygen is not installed; install openssh-client\n");
+                fprintf(stderr, "dhetcd: ssh-keygen is not installed; install OpenSSH's client\n");
                 return EXIT_FAILED;
         }
         if (r >= 0)
@@ -82,7 +82,7 @@ static int find_out(Trust *t) {
         if (r == -ETIMEDOUT || t->offered.n == 0) {
                 fprintf(stderr,
                         "dhetcd: %s: no ssh server answered on port %u, or it refuses us for a while; see there: "
-                        "systemctl status ssh\n",
+                        "systemctl status sshd\n",
                         t->address, t->config->ssh_port);
                 return EXIT_FAILED;
         }

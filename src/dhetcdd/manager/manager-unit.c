@@ -63,8 +63,10 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
                 set_retry(&p, j);
         else
                 unit_property(&p, "ExecStart", "a(sasb)", 1, worker, 3, worker, verb, j->id, 0);
+        /* Rolled back, as it was asked to. systemd 239 reads past the list, and takes the length of the next
+         * property's name for a status too: it must not be 1 or 11. */
         if (streq(verb, "revert"))
-                unit_property(&p, "SuccessExitStatus", "(aiai)", 1, 10, 0); /* rolled back, as it was asked to */
+                unit_property(&p, "SuccessExitStatus", "(aiai)", 1, 10, 0);
         /* PID 1 itself puts things right when the worker dies of anything, SIGKILL included. */
         unit_property(&p, "ExecStopPost", "a(sasb)", 1, worker, 3, worker, "recover", j->id, 0);
         unit_property(&p, "TimeoutStopUSec", "t", STOP_TIMEOUT_USEC);
