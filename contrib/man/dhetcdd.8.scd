@@ -27,6 +27,7 @@ each call, in a sandboxed transient unit:
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
 	One of the vendor's scripts, started by it. What these can write, and how files are replaced, is in *dhetcd-steps*(7).
+	Where systemd cannot set up its mounts, the script is not run.
 
 On the host where a job was requested it also keeps the queue. A job is done by a
 worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which changes nothing). When the worker dies of anything, systemd itself

@@ -87,6 +87,16 @@ void unit_property_command(UnitProperties *p, const char *name, char *const *con
         close_property(p);
 }
 
+void unit_property_wrapped(UnitProperties *p, const char *const *wrapper, const char *const *argv) {
+        _cleanup_strv_ char **all = NULL;
+
+        for (; *wrapper; wrapper++)
+                RET_GATHER(p->error, strv_append(&all, *wrapper));
+        for (; *argv; argv++)
+                RET_GATHER(p->error, strv_append(&all, *argv));
+        unit_property_command(p, "ExecStart", (char *const *const[]){ all, NULL });
+}
+
 void unit_property_log_fields(UnitProperties *p, const char *const *fields) {
         if (!open_property(p, "LogExtraFields", "aay"))
                 return;

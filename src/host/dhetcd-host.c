@@ -13,6 +13,7 @@
 #include "bus/names.h"
 #include "disk/own-address.h"
 #include "request.h"
+#include "script.h"
 
 typedef struct Method {
         const char *name;
@@ -88,8 +89,12 @@ int main(int argc, char *argv[]) {
         _cleanup_free_ char *why = NULL, *unwritten = NULL;
         int r;
 
+        if (argc >= 4 && streq(argv[1], "exec"))
+                return script_exec(argv[2], argv + 3);
         if (argc != 2 && !is_unit) {
-                fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\nStarted by dhetcdd; see dhetcdd(8).\n");
+                fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\n"
+                                "       dhetcd-host exec DEVICE SCRIPT [ARGUMENT]...\n"
+                                "Started by dhetcdd; see dhetcdd(8).\n");
                 return 2;
         }
         c.method = argv[1];

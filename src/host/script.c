@@ -2,6 +2,7 @@
 
 #include "script.h"
 
+#include <sys/stat.h>
 #include <time.h>
 
 #include "basic/config.h"
@@ -21,8 +22,30 @@
 #define LOGS "-/var/log/deephaven"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* systemd ends the script by itself; this is for a systemd that does not */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
+#define EXIT_EXEC 203 /* as in systemd.exec(5) */
+#define EXIT_NAMESPACE 226
 #define LINES_MAX 50U
 #define LATE_LINES_ROUNDS 10U /* of 50 ms: the journal may get the last lines after systemd has seen the end */
+
+/* ---- the guard ---- */
+
+/* The number of the file system that this process sees in the place of etcd's data, or "0". Caller frees. */
+static char *data_root_device(void) {
+        struct stat st = {};
+
+        (void) stat(DH_ETCD_DATA_ROOT, &st);
+        return format("%ju", (uintmax_t) st.st_dev);
+}
+
+int script_exec(const char *live_device, char *const *argv) {
+        _cleanup_free_ char *device = data_root_device();
+
+        if (!device || streq(device, live_device))
+                return EXIT_NAMESPACE;
+        execv(argv[0], argv);
+        fprintf(stderr, "%s cannot be run: %m\n", argv[0]);
+        return EXIT_EXEC;
+}
 
 /* ---- the unit ---- */
 
@@ -41,19 +64,20 @@ static void add_copies(UnitProperties *p, const char *copies, char *const *roots
 static int script_unit_message(const Call *c, const Script *s, const char *unit, const char *copies, char *const *more,
                                sd_bus_message **ret) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
-                            *user = format("DH_ADMIN_USER=%s", c->admin.name ?: "");
+                            *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device();
         const char *identifier = strrchr(s->argv[0], '/') + 1;
         char *const writable[] = { (char *) s->directory, (char *) LOGS, (char *) s->writable, NULL };
         UnitProperties p;
         int r;
 
-        if (!title || !user)
+        if (!title || !user || !device)
                 return -ENOMEM;
         r = unit_properties_open(c->bus, unit, title, &p);
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "oneshot");
-        unit_property_command(&p, "ExecStart", (char *const *const[]){ (char *const *) s->argv, NULL });
+        unit_property_wrapped(&p, (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
+                              s->argv);
         unit_property(&p, "AddRef", "b", 1);
         unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c));
         unit_property(&p, "SyslogIdentifier", "s", identifier);
@@ -94,6 +118,13 @@ static int explain_script_failure(const Call *c, const Script *s, const char *un
                                   const char *job_result, char **reterr) {
         const char *result = streq(state->result, "success") ? job_result ?: "failed" : state->result;
 
+        if (state->exec_main_status == EXIT_NAMESPACE)
+                return fail(reterr, -EREMOTEIO,
+                            "the vendor's script \"%s\" was not run, since systemd could not set up its sandbox. See "
+                            "there, "
+                            "if need be after \"systemd-analyze log-level debug\" and another try: journalctl -u "
+                            "'dhetcd-exec-*'",
+                            s->name);
         return fail(reterr, -EREMOTEIO,
                     "the vendor's script \"%s\" failed (%s, status %d)%s. What it said: journalctl DHETCD_JOB=%s",
                     s->name, result ?: "unknown", state->exec_main_status,

@@ -206,6 +206,16 @@ class Paths(EditedHostCase):
         for host in ("dh1", "dh2"):
             self.assertEqual(self.lab.read(host, "/var/opt/deephaven/history"), "old\n")
 
+    def test_5_sandbox_is_not_set_up(self):
+        """systemd 239 starts a unit without its mounts where one is denied; here a drop-in takes them away."""
+        self.lab.write("dh1", "/etc/systemd/system/dhetcd-exec-.service.d/without.conf",
+                       "[Service]\nProtectSystem=no\nBindPaths=\nTemporaryFileSystem=\n")
+        self.sh("dh1", "systemctl daemon-reload")
+        before, list_before = states(self.lab), members(self.lab)
+        self.assertIn("could not set up its sandbox", self.add(address(2), expect=ROLLED_BACK))
+        self.assert_unchanged(before, list_before)
+        self.check_writes()
+
     def test_6_authority_elsewhere(self):
         """A new CA could not be added to a file that is root's own: refused before anything is changed."""
         self.change("dh1", f"""cp "$(sed -n 's/^  trusted-ca-file: //p' {CONFIG} | head -n 1)" /etc/ssl/dh-ca.crt
