@@ -52,6 +52,7 @@ DESTDIR=%{buildroot} meson install -C obj --no-rebuild
 %post
 systemd-sysusers dhetcd.conf || :
 systemd-tmpfiles --create dhetcd.conf || :
+! command -v semodule >/dev/null || semodule -i /usr/share/dhetcd/dhetcd.cil || :
 if [ "$1" = 1 ]; then
     systemctl --quiet --no-reload preset %{boot_units} || :
 fi
@@ -69,6 +70,7 @@ fi
 if [ "$1" = 0 ]; then
     /usr/libexec/dhetcd/prepare-removal || exit 1
     systemctl --quiet --no-reload disable %{boot_units} || :
+    ! command -v semodule >/dev/null || semodule -r dhetcd || :
 fi
 
 # Settings and keys (/etc/dhetcd, /var/lib/dhetcd-ssh) and records (/var/lib/dhetcd) stay: rpm has no purge. So do the user and
