@@ -14,3 +14,4 @@ configure_file(input : 'org.dhetcd1.conf.in', output : 'org.dhetcd1.conf',
 install_data('org.dhetcd1.service', install_dir : datadir / 'dbus-1/system-services')
 install_data('org.dhetcd1.policy', install_dir : datadir / 'polkit-1/actions')
 install_data('60-dhetcd.rules', install_dir : datadir / 'polkit-1/rules.d')
+install_data('60-dhetcd.pkla', install_dir : datadir / 'dhetcd')

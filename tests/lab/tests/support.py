@@ -52,6 +52,9 @@ useradd --create-home --groups dhetcd,systemd-journal alice
 useradd --create-home stranger
 install -m 0600 -o dhetcd-ssh /etc/dhetcd/ssh/id_ed25519.pub /var/lib/dhetcd-ssh/.ssh/authorized_keys
 mv /root/.ssh/authorized_keys /root/.ssh/authorized_keys.away
+if pkaction --version | grep -qF 0.105; then
+    cp /usr/share/dhetcd/60-dhetcd.pkla /etc/polkit-1/localauthority/50-local.d
+fi
 """
 
 
@@ -205,7 +208,7 @@ class LabCase(unittest.TestCase):
 
     def etcd_started(self, host):
         """When, in microseconds of the clock that all hosts share: time.monotonic()."""
-        return int(self.lab.exec(host, ["systemctl", "show", "-P", "ExecMainStartTimestampMonotonic", "dh-etcd"]).stdout)
+        return int(self.lab.exec(host, ["systemctl", "show", "--value", "-p", "ExecMainStartTimestampMonotonic", "dh-etcd"]).stdout)
 
     def script_hangs(self, host):
         return self.lab.exec(host, ["pgrep", "-x", "sleep"], check=False).returncode == 0

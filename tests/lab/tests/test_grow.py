@@ -101,7 +101,7 @@ class GrowAsOneJob(LabCase):
         self.assertIn("Afterwards: 3 voting members.\n", text)
 
     def invocation(self, host):
-        return self.lab.exec(host, ["systemctl", "show", "-P", "InvocationID", "dh-etcd"]).stdout.strip()
+        return self.lab.exec(host, ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]).stdout.strip()
 
     def test_grow(self):
         self.check_plan()
@@ -129,7 +129,7 @@ class GrowToTheLetter(LabCase):
     lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "new", "client_auth": "cert"}}
 
     def test_grow(self):
-        before = {h: self.lab.exec(h, ["systemctl", "show", "-P", "InvocationID", "dh-etcd"]).stdout
+        before = {h: self.lab.exec(h, ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]).stdout
                   for h in ("dh1", "dh2", "dh3")}
         self.lab.set_switch(None, data_dir="wrong-owner", generator_state="existing")
         owners = {h: self.owners(h) for h in before}
@@ -139,7 +139,7 @@ class GrowToTheLetter(LabCase):
             self.assert_voters(4)
             self.assert_configs(4)
         for h, invocation in before.items():
-            self.assertNotEqual(self.lab.exec(h, ["systemctl", "show", "-P", "InvocationID", "dh-etcd"]).stdout,
+            self.assertNotEqual(self.lab.exec(h, ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]).stdout,
                                 invocation, h)
             self.assertEqual(self.owners(h), owners[h])
         self.assertRegex(self.owners("dh4"), r"^etcd:irisadmin \d+\netcd:irisadmin \d+$")

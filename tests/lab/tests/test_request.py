@@ -29,7 +29,7 @@ class Request(LabCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         unit = f"dhetcd-scheduled@{address(2)}"
         self.lab.exec("dh1", ["systemctl", "start", unit], check=False)
-        status = self.lab.exec("dh1", ["systemctl", "show", "-P", "ExecMainStatus", unit]).stdout.strip()
+        status = self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "ExecMainStatus", unit]).stdout.strip()
         self.assertEqual(self.dhetcd("unschedule", address(2)).returncode, 0)
         self.lab.exec("dh1", ["systemctl", "reset-failed"])
         return int(status)

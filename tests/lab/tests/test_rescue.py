@@ -255,7 +255,7 @@ class Rescue(RescueCase):
             self.assertIn("from here it only goes forward", self.rescue(YES, expect=STUCK))
             job = self.newest_job()["job"]
             self.lab.etcdctl("dh1", "put", "/while", "it was stuck", password=right.strip())
-            asked = ["systemctl", "show", "-P", "InvocationID", "dh-etcd"]
+            asked = ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]
             invocation = self.lab.exec("dh1", asked).stdout
             self.assertEqual(self.dhetcd("recover", job).returncode, STUCK)
             self.assertEqual(self.lab.exec("dh1", asked).stdout, invocation, "it runs: to start it once more is nothing")

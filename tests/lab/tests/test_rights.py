@@ -78,11 +78,11 @@ class Rights(LabCase):
     def test_1_stranger_with_long_names(self):
         """A text that is cut for a message is cut between characters: else the bus would end dhetcdd."""
         self.assertEqual(self.dhetcd("list").returncode, 0)
-        pid = self.lab.exec("dh1", ["systemctl", "show", "-P", "MainPID", "dhetcdd"]).stdout
+        pid = self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "MainPID", "dhetcdd"]).stdout
         for n in range(120, 132):
             done = self.call("Manager", "GetJob", "s", "x" * n + "äöü" * 10)
             self.assertIn("There is no job 'xxx", done.stderr)
-        self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "-P", "MainPID", "dhetcdd"]).stdout, pid)
+        self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "MainPID", "dhetcdd"]).stdout, pid)
 
     def refused_job(self, node):
         """A job that ends at once, and is known from then on."""
@@ -213,7 +213,7 @@ class Rights(LabCase):
         told = [line["MESSAGE"] for line in self.journal(job["job"])]
         self.assertTrue([t for t in told if f"removing the voter {address(4)}" in t], told)
         for unit in units:
-            self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "-P", "ExecMainStatus", unit]).stdout.strip(), "10")
+            self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "ExecMainStatus", unit]).stdout.strip(), "10")
         self.assert_unchanged(before, list_before)
 
         self.setUp()
@@ -222,7 +222,7 @@ class Rights(LabCase):
             self.assertEqual(self.systemctl("start", "--no-block", *units).returncode, 0)
             for unit in units:
                 self.wait("the unit shows the step", lambda u=unit: "generate" in self.lab.exec(
-                    "dh1", ["systemctl", "show", "-P", "StatusText", u]).stdout, 60)
+                    "dh1", ["systemctl", "show", "--value", "-p", "StatusText", u]).stdout, 60)
             self.assertEqual(self.systemctl("stop", units[0]).returncode, 0)
         finally:
             self.lab.fix("dh1")

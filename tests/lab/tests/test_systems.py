@@ -3,7 +3,7 @@
 
 import unittest
 
-from support import ROLLED_BACK, SUCCEEDED, LabCase, When, address, members, states
+from support import ROLLED_BACK, SUCCEEDED, LabCase, When, address, members, prepare_operators, states
 
 
 class System:
@@ -28,8 +28,12 @@ class System:
         self.assert_unchanged(before, list_before)
 
     def test_3_grows(self):
+        """By an operator who is not root, with this system's polkit."""
+        prepare_operators(self.lab)
+        self.assertIn("authentication", self.as_user("stranger", "dhetcd", "add", address(2)).stderr)
         with self.lab.writer() as writer:
-            self.add(address(2), address(3), expect=SUCCEEDED)
+            done = self.as_user("alice", "dhetcd", "add", address(2), address(3))
+            self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
             self.assert_voters(3)
             self.assert_configs(3)
             self.assert_nothing_left()
@@ -41,6 +45,10 @@ class System:
 
 class Oldest(System, LabCase):
     lab_options = {"suite": "bullseye", "etcd_version": "3.4.23"}
+
+
+class Debian12(System, LabCase):
+    lab_options = {"suite": "bookworm", "etcd_version": "3.4.23"}
 
 
 class Default(System, LabCase):

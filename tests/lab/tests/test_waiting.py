@@ -12,7 +12,7 @@ class Waiting(LabCase):
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
 
     def status(self, unit):
-        return self.lab.exec("dh1", ["systemctl", "show", "-P", "StatusText", unit]).stdout
+        return self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "StatusText", unit]).stdout
 
     def wait_for(self, text, job):
         """All that say what a job does say this."""
