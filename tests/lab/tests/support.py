@@ -197,7 +197,7 @@ class LabCase(unittest.TestCase):
     @contextlib.contextmanager
     def firewall(self, host):
         """Between the clients of dh1 and the etcd of that host; its peers reach it."""
-        rule = (f"table inet away {{\n chain in {{\n  type filter hook input priority 0\n"
+        rule = (f"table inet away {{\n chain incoming {{\n  type filter hook input priority 0\n"
                 f"  ip saddr {address(1)} tcp dport 2379 drop\n }}\n}}\n")
         self.lab.write(host, "/root/away.nft", rule)
         self.lab.exec(host, ["nft", "-f", "/root/away.nft"])

@@ -208,7 +208,7 @@ class Paths(EditedHostCase):
 
     def test_5_sandbox_is_not_set_up(self):
         """systemd 239 starts a unit without its mounts where one is denied; here a drop-in takes them away."""
-        self.lab.write("dh1", "/etc/systemd/system/dhetcd-exec-.service.d/without.conf",
+        self.lab.write("dh1", "/run/systemd/system/dhetcd-exec-.service.d/without.conf",
                        "[Service]\nProtectSystem=no\nBindPaths=\nTemporaryFileSystem=\n")
         self.sh("dh1", "systemctl daemon-reload")
         before, list_before = states(self.lab), members(self.lab)

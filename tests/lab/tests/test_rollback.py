@@ -327,7 +327,7 @@ class Faults:
     # Step 9: a learner that is alive and near the leader's index, but cut off from its peers as soon as it has started.
     def test_09_never_in_sync(self):
         self.lab.write("dh1", CONF, "[job]\nSyncTimeoutSec=6\n")
-        cut = ("table inet cut { chain in { type filter hook input priority 0; tcp dport 2380 drop; "
+        cut = ("table inet cut { chain incoming { type filter hook input priority 0; tcp dport 2380 drop; "
                "tcp sport 2380 drop;\n}\n}\n")
 
         def inject():
