@@ -59,6 +59,9 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "exec");
+        /* PID 1 itself puts things right when the worker dies of anything, SIGKILL included. It comes first: with each
+         * command systemd 239 writes an empty ExecStart= into the unit's file, which counts after a reload. */
+        unit_property(&p, "ExecStopPost", "a(sasb)", 1, worker, 3, worker, "recover", j->id, 0);
         if (streq(verb, "retry"))
                 set_retry(&p, j);
         else
@@ -67,8 +70,6 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
          * property's name for a status too: it must not be 1 or 11. */
         if (streq(verb, "revert"))
                 unit_property(&p, "SuccessExitStatus", "(aiai)", 1, 10, 0);
-        /* PID 1 itself puts things right when the worker dies of anything, SIGKILL included. */
-        unit_property(&p, "ExecStopPost", "a(sasb)", 1, worker, 3, worker, "recover", j->id, 0);
         unit_property(&p, "TimeoutStopUSec", "t", STOP_TIMEOUT_USEC);
         /* Stopped before these at shutdown, since a rollback needs them. Not after dh-etcd.service: a restart of it
          * would then wait for the stop of the unit that asks for it, and a rollback would hang until its timeout. */

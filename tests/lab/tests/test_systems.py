@@ -19,9 +19,10 @@ class System:
         self.assert_unchanged(before, list_before)
 
     def test_2_survives_a_crash(self):
-        """Before the point of no return: what the worker has begun is undone by the next one."""
+        """Before the point of no return: what the worker has begun is undone by the next one, also after
+        systemd has read its unit anew."""
         before, list_before = states(self.lab), members(self.lab)
-        kill = ["pkill", "-KILL", "-x", "dhetcd-worker"]
+        kill = ["sh", "-c", "systemctl daemon-reload && pkill -KILL -x dhetcd-worker"]
         crash = When(self.lab, "add-learner", "done", lambda: self.lab.exec("dh1", kill))
         self.add(address(2), address(3), expect=ROLLED_BACK)
         crash.done()
