@@ -7,6 +7,9 @@
 
 #include "grpc.h"
 
+/* These versions of libcurl, RHEL 9's among them, lose the trailers of an answer that has a body, and so its status. */
+#define CURL_LOSES_STATUS (LIBCURL_VERSION_NUM >= 0x074102 && LIBCURL_VERSION_NUM < 0x074d00) /* 7.65.2 to 7.76 */
+
 typedef struct Transfer {
         const char *what; /* for messages */
         const char *path; /* with or without the first slash */

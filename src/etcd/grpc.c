@@ -11,8 +11,6 @@
 
 #define CONTENT_TYPE "application/grpc"
 #define TIMEOUT_MSEC_MAX 99999999U /* the header takes eight digits */
-/* These versions of libcurl, RHEL 9's among them, lose the trailers of an answer that has a body, and so its status. */
-#define CURL_LOSES_STATUS (LIBCURL_VERSION_NUM >= 0x074102 && LIBCURL_VERSION_NUM < 0x074d00) /* 7.65.2 to 7.76 */
 
 const char *grpc_method_name(const char *method) {
         const char *slash = strrchr(method, '/');
