@@ -121,9 +121,8 @@ static int explain_script_failure(const Call *c, const Script *s, const char *un
         if (state->exec_main_status == EXIT_NAMESPACE)
                 return fail(reterr, -EREMOTEIO,
                             "the vendor's script \"%s\" was not run, since systemd could not set up its sandbox. See "
-                            "there, "
-                            "if need be after \"systemd-analyze log-level debug\" and another try: journalctl -u "
-                            "'dhetcd-exec-*'",
+                            "there, if need be after \"systemd-analyze log-level debug\" and another try: "
+                            "journalctl -u 'dhetcd-exec-*'",
                             s->name);
         return fail(reterr, -EREMOTEIO,
                     "the vendor's script \"%s\" failed (%s, status %d)%s. What it said: journalctl DHETCD_JOB=%s",
