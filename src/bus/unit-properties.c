@@ -72,29 +72,22 @@ void unit_property_writable(UnitProperties *p, char *const *paths) {
         close_property(p);
 }
 
-void unit_property_command(UnitProperties *p, const char *name, char *const *const *argvs) {
-        if (!open_property(p, name, "a(sasb)"))
+void unit_property_command(UnitProperties *p, const char *const *command, const char *const *more) {
+        if (!open_property(p, "ExecStart", "a(sasb)"))
                 return;
         RET_GATHER(p->error, sd_bus_message_open_container(p->message, 'a', "(sasb)"));
-        for (; *argvs && p->error >= 0; argvs++) {
-                RET_GATHER(p->error, sd_bus_message_open_container(p->message, 'r', "sasb"));
-                RET_GATHER(p->error, sd_bus_message_append(p->message, "s", (*argvs)[0]));
-                RET_GATHER(p->error, sd_bus_message_append_strv(p->message, (char **) *argvs));
-                RET_GATHER(p->error, sd_bus_message_append(p->message, "b", /* ignore_failure= */ 0));
-                RET_GATHER(p->error, sd_bus_message_close_container(p->message));
-        }
+        RET_GATHER(p->error, sd_bus_message_open_container(p->message, 'r', "sasb"));
+        RET_GATHER(p->error, sd_bus_message_append(p->message, "s", command[0]));
+        RET_GATHER(p->error, sd_bus_message_open_container(p->message, 'a', "s"));
+        for (; *command; command++)
+                RET_GATHER(p->error, sd_bus_message_append(p->message, "s", *command));
+        for (; more && *more; more++)
+                RET_GATHER(p->error, sd_bus_message_append(p->message, "s", *more));
+        RET_GATHER(p->error, sd_bus_message_close_container(p->message));
+        RET_GATHER(p->error, sd_bus_message_append(p->message, "b", /* ignore_failure= */ 0));
+        RET_GATHER(p->error, sd_bus_message_close_container(p->message));
         RET_GATHER(p->error, sd_bus_message_close_container(p->message));
         close_property(p);
-}
-
-void unit_property_wrapped(UnitProperties *p, const char *const *wrapper, const char *const *argv) {
-        _cleanup_strv_ char **all = NULL;
-
-        for (; *wrapper; wrapper++)
-                RET_GATHER(p->error, strv_append(&all, *wrapper));
-        for (; *argv; argv++)
-                RET_GATHER(p->error, strv_append(&all, *argv));
-        unit_property_command(p, "ExecStart", (char *const *const[]){ all, NULL });
 }
 
 void unit_property_log_fields(UnitProperties *p, const char *const *fields) {

@@ -24,11 +24,9 @@ int unit_properties_open(sd_bus *bus, const char *unit, const char *description,
 
 /* `type` and what follows as for sd_bus_message_append(). */
 void unit_property(UnitProperties *p, const char *name, const char *type, ...);
-void unit_property_command(UnitProperties *p, const char *name,
-                           char *const *const *argvs); /* a(sasb), NULL at the end */
 
-/* ExecStart=: the command `wrapper`, which gets `argv` as further arguments and executes it. */
-void unit_property_wrapped(UnitProperties *p, const char *const *wrapper, const char *const *argv);
+/* ExecStart=: `command`, followed by the arguments `more`, which may be NULL. Both lists end with NULL. */
+void unit_property_command(UnitProperties *p, const char *const *command, const char *const *more);
 
 void unit_property_log_fields(UnitProperties *p, const char *const *fields); /* "NAME=VALUE", NULL at the end */
 

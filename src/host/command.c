@@ -27,7 +27,7 @@ int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **re
         unit_property(&p, "Type", "s", "oneshot");
         unit_property(&p, "TimeoutStartUSec", "t", c->timeout);
         unit_property(&p, "StandardOutputFileDescriptor", "h", output);
-        unit_property_command(&p, "ExecStart", (char *const *const[]){ (char *const *) c->argv, NULL });
+        unit_property_command(&p, c->argv, NULL);
         unit_property(&p, "PrivateNetwork", "b", !c->network);
         unit_property_writable(&p, NULL);
         r = unit_properties_close(&p, &m);

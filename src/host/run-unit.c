@@ -145,7 +145,7 @@ static int method_unit_message(const Call *c, const char *unit, sd_bus_message *
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "oneshot");
-        unit_property_command(&p, "ExecStart", (char *const *const[]){ (char *const *) argv, NULL });
+        unit_property_command(&p, argv, NULL);
         unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c) + GRACE);
         unit_property_writable(&p, writable);
         return unit_properties_close(&p, ret);

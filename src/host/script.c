@@ -76,7 +76,7 @@ static int script_unit_message(const Call *c, const Script *s, const char *unit,
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "oneshot");
-        unit_property_wrapped(&p, (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
+        unit_property_command(&p, (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
                               s->argv);
         unit_property(&p, "AddRef", "b", 1);
         unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c));

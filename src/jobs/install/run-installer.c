@@ -114,7 +114,7 @@ static int installer_unit_message(const Run *r, const Program *p, int output, sd
         unit_property(&u, "WorkingDirectory", "s", p->dir);
         unit_property_log_fields(&u, (const char *const[]){ field, NULL });
         /* SELinux lets systemd itself execute nothing in a home directory. env(1) would misread a path with a "=". */
-        unit_property_wrapped(&u, (const char *const[]){ "/usr/bin/nice", "--adjustment=0", "--", NULL }, p->argv);
+        unit_property_command(&u, (const char *const[]){ "/usr/bin/nice", "--adjustment=0", "--", NULL }, p->argv);
         return unit_properties_close(&u, ret);
 }
 
