@@ -35,6 +35,7 @@ class System:
         with self.lab.writer() as writer:
             done = self.as_user("alice", "dhetcd", "add", address(2), address(3))
             self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+            self.assert_levels(self.newest_job()["job"], "dh1")
             self.assert_voters(3)
             self.assert_configs(3)
             self.assert_nothing_left()
