@@ -130,7 +130,7 @@ static int deny(const Question *q, sd_bus_error *reterr) {
                         member, q->action);
         return sd_bus_error_setf(
                 reterr, SD_BUS_ERROR_ACCESS_DENIED,
-                q->silent ? "%s is not allowed: polkit does not answer for %s. Install it, or do it as root"
+                q->silent ? "%s is not allowed: polkit does not answer for %s. Install polkit, or do it as root"
                           : "%s is not allowed: polkit refuses %s to this user",
                 member, q->action);
 }
