@@ -15,7 +15,8 @@
 #endif
 
 #define WAIT_MSEC_MAX 1000U
-#define GATHER_NSEC 2000000
+#define GATHER_NSEC 8000000
+#define CANCEL_CHUNKS 64U /* so many are read between two checks for a cancel */
 #define READ_BUFFER (128L * 1024L)
 
 struct GrpcChannel {
@@ -80,7 +81,7 @@ static size_t on_curl_data(char *data, size_t size, size_t n, void *userdata) {
         Transfer *t = userdata;
 
         /* An old libcurl does not return to drive() as long as there is more to read. */
-        if (t->stream && is_canceled(t->cancel_fd))
+        if (++t->chunks % CANCEL_CHUNKS == 0 && is_canceled(t->cancel_fd))
                 t->handler_error = -ECANCELED;
         else
                 t->handler_error = t->on_data(data, size * n, t->userdata);

@@ -29,6 +29,7 @@ typedef struct Transfer {
         bool answered; /* at least one header came */
         long http_status;
         int handler_error; /* of a handler that failed */
+        unsigned chunks;   /* of the body, so far */
 } Transfer;
 
 int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) _must_check_;

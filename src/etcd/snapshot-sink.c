@@ -4,25 +4,50 @@
 
 #include <fcntl.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include <openssl/evp.h>
 
 #include "basic/files/fs.h"
 
+/* Aligned for O_DIRECT, which has less work with huge pages. Caller frees. */
+static uint8_t *new_block(void) {
+        uint8_t *block = aligned_alloc(SNAPSHOT_BLOCK_SIZE, SNAPSHOT_BLOCK_SIZE);
+
+        if (block)
+                (void) madvise(block, SNAPSHOT_BLOCK_SIZE, MADV_HUGEPAGE);
+        return block;
+}
+
 int snapshot_sink_init(SnapshotSink *s, int fd) {
         *s = (SnapshotSink){
                 .fd = fd,
                 .digest = EVP_MD_CTX_new(),
-                .filling = malloc(SNAPSHOT_BLOCK_SIZE),
-                .full = malloc(SNAPSHOT_BLOCK_SIZE),
+                .filling = new_block(),
+                .full = new_block(),
         };
         if (!s->digest || !s->filling || !s->full)
                 return -ENOMEM;
         return EVP_DigestInit_ex(s->digest, EVP_sha256(), NULL) == 1 ? 0 : -EIO;
 }
 
+/* Writes past the page cache, which saves a copy. Returns the bytes written or a negative errno; 0 if the file system
+ * cannot do it, or not with this size. */
+static ssize_t write_direct(int fd, const uint8_t *block, size_t size) {
+        int flags = fcntl(fd, F_GETFL);
+        ssize_t n;
+
+        if (flags < 0 || fcntl(fd, F_SETFL, flags | O_DIRECT) < 0)
+                return 0;
+        n = write(fd, block, size);
+        if (n < 0)
+                n = errno == EINVAL || errno == EINTR ? 0 : -errno;
+        return fcntl(fd, F_SETFL, flags) < 0 ? -errno : n;
+}
+
 static int write_block(int fd, const uint8_t *block, size_t size) {
-        int r = write_all(fd, block, size);
+        ssize_t n = write_direct(fd, block, size);
+        int r = n < 0 ? (int) n : write_all(fd, block + n, size - (size_t) n);
 
         if (r < 0)
                 return r;

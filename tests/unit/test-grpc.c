@@ -225,7 +225,9 @@ static void test_curl_errors(void **state) {
 /* The sink of a snapshot */
 
 static int sink_all(const uint8_t *data, size_t size, size_t piece, char ret_hex[static DIGEST_HEX_SIZE]) {
-        _cleanup_close_ int fd = memfd_create("snapshot", MFD_CLOEXEC);
+        /* Whole blocks go to a disk, for O_DIRECT; the many small cases would wait for its syncs. */
+        _cleanup_(fclosep) FILE *file = size >= SNAPSHOT_BLOCK_SIZE ? tmpfile() : NULL;
+        _cleanup_close_ int fd = file ? dup(fileno(file)) : memfd_create("snapshot", MFD_CLOEXEC);
         _cleanup_free_ uint8_t *written = malloc(size + 1);
         SnapshotSink s;
         int r = snapshot_sink_init(&s, fd);
