@@ -23,9 +23,8 @@ static void stage_done(Stage *s) {
         strv_free(s->roots);
 }
 
-static int stage_new(const Call *c, StageEnd end, Stage *ret, char **reterr) {
-        ret->snapshot =
-                end == STAGE_CHECK ? format("%s/" CALLS_FOLDER "/check/before", c->dir) : call_snapshot(c, c->step);
+static int stage_new(const Call *c, Stage *ret, char **reterr) {
+        ret->snapshot = call_snapshot(c, c->step);
         ret->copies = format("%s/" COPIES_FOLDER, c->dir);
         return ret->snapshot && ret->copies ? host_roots(&ret->roots, reterr) : -ENOMEM;
 }
@@ -115,22 +114,17 @@ int stage_path_below(const Stage *s, const char *dir, const char *path, char **r
 
 /* ---- copy, check, replace ---- */
 
-static int forget(const Stage *s, char **reterr) {
-        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, s->snapshot);
-        int r = made ? snapshot_remove(made, reterr) : -ENOMEM;
-
-        return r < 0 ? r : snapshot_remove(s->snapshot, reterr);
-}
-
 /* The state before the step as it is now: somebody has changed a file since it was taken. */
 static int take_anew(const Stage *s, char **reterr) {
-        _cleanup_free_ char *note = NULL;
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, s->snapshot), *note = NULL;
         char digest[DIGEST_HEX_SIZE];
         int r;
 
-        r = snapshot_describe(s->snapshot, digest, &note, reterr);
+        r = made ? snapshot_describe(s->snapshot, digest, &note, reterr) : -ENOMEM;
         if (r >= 0)
-                r = forget(s, reterr);
+                r = snapshot_remove(made, reterr);
+        if (r >= 0)
+                r = snapshot_remove(s->snapshot, reterr);
         return r < 0 ? r : snapshot_take(s->snapshot, s->roots, note, digest, reterr);
 }
 
@@ -142,22 +136,39 @@ static void forget_copies(const Stage *s, char *text) {
                 memmove(text, text + n, strlen(text + n) + 1);
 }
 
-static int make(const Call *c, const Stage *s, StageWork work, char **reterr) {
-        char digest[DIGEST_HEX_SIZE];
+static int remove_copies(const Stage *s, char **reterr) {
         int r = remove_tree(s->copies);
 
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be removed: %s", s->copies, strerror(-r));
-        r = snapshot_take(s->snapshot, s->roots, NULL, digest, reterr); /* mostly it is there */
+        return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", s->copies, strerror(-r)) : 0;
+}
+
+typedef struct Task {
+        const Call *call;
+        const Stage *stage;
+        StageWork work;
+} Task;
+
+static int work_on_copies(void *userdata, char **reterr) {
+        const Task *t = userdata;
+        int r = t->work(t->call, t->stage, reterr);
+
+        if (r < 0 && reterr)
+                forget_copies(t->stage, *reterr);
+        if (r >= 0)
+                CALL_FAILPOINT(t->call, "made");
+        return r;
+}
+
+static int make(const Call *c, const Stage *s, StageWork work, char **reterr) {
+        char digest[DIGEST_HEX_SIZE];
+        int r = remove_copies(s, reterr);
+
+        if (r >= 0)
+                r = snapshot_take(s->snapshot, s->roots, NULL, digest, reterr); /* mostly it is there */
         if (r >= 0)
                 r = snapshot_copy(s->snapshot, s->copies, reterr);
-        if (r >= 0) {
-                r = work(c, s, reterr);
-                if (r < 0 && reterr)
-                        forget_copies(s, *reterr);
-        }
         if (r >= 0)
-                CALL_FAILPOINT(c, "made");
+                r = work_on_copies(&(Task){ c, s, work }, reterr);
         return r < 0 ? r : snapshot_take_copy(s->snapshot, s->copies, NULL, reterr);
 }
 
@@ -186,10 +197,8 @@ static int replace_host_files(const Call *c, const char *snapshot, bool keep_oth
 
 int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
         _cleanup_(stage_done) Stage s = {};
-        int r = stage_new(c, end, &s, reterr);
+        int r = stage_new(c, &s, reterr);
 
-        if (r >= 0 && end == STAGE_CHECK)
-                r = forget(&s, reterr); /* of one that was killed */
         for (unsigned tries = 1; r >= 0; tries++) {
                 _cleanup_free_ char *why = NULL;
 
@@ -200,8 +209,7 @@ int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
                 }
                 if (end == STAGE_KEEP)
                         break;
-                r = end == STAGE_CHECK ? snapshot_check(s.snapshot, &why)
-                                       : replace_host_files(c, s.snapshot, /* keep_others= */ tries >= TRIES_MAX, &why);
+                r = replace_host_files(c, s.snapshot, /* keep_others= */ tries >= TRIES_MAX, &why);
                 if (r != -EAGAIN || tries >= TRIES_MAX) {
                         if (r < 0)
                                 (void) fail(reterr, r, "%s", error_text(why, r));
@@ -211,10 +219,21 @@ int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
                 if (r >= 0)
                         r = take_anew(&s, reterr);
         }
-        if (s.snapshot && end == STAGE_CHECK)
-                RET_GATHER(r, forget(&s, r < 0 ? NULL : reterr));
-        if (s.copies && remove_tree(s.copies) < 0 && r >= 0)
-                r = fail(reterr, -EIO, "%s cannot be removed", s.copies);
+        if (s.copies)
+                RET_GATHER(r, remove_copies(&s, r < 0 ? NULL : reterr));
+        return r;
+}
+
+int stage_rehearse(const Call *c, StageWork work, char **reterr) {
+        _cleanup_(stage_done) Stage s = {};
+        int r = stage_new(c, &s, reterr);
+
+        if (r >= 0)
+                r = remove_copies(&s, reterr); /* of a call that was killed */
+        if (r < 0)
+                return r;
+        r = snapshot_rehearse(s.roots, s.copies, work_on_copies, &(Task){ c, &s, work }, reterr);
+        RET_GATHER(r, remove_copies(&s, r < 0 ? NULL : reterr));
         return r;
 }
 

@@ -7,7 +7,7 @@
 #include "method.h"
 
 typedef struct Stage {
-        char *snapshot; /* before the step; for a check, one of its own */
+        char *snapshot; /* before the step */
         char *copies;   /* host/JOB/copies: the copy of /A/B is below it at A/B */
         char **roots;   /* without links */
 } Stage;
@@ -18,12 +18,14 @@ typedef int (*StageWork)(const Call *c, const Stage *s, char **reterr);
 typedef enum StageEnd {
         STAGE_REPLACE, /* the host's files become what was made */
         STAGE_KEEP,    /* what was made is kept, for stage_replace() in a later step */
-        STAGE_CHECK,   /* nothing is kept; they could be replaced */
 } StageEnd;
 
 /* Does the work on copies and applies the result to the host. Returns the number of files changed. Resumes if repeated
  * after a crash. */
 int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) _must_check_;
+
+/* Does the work on copies, checks that the result could be applied to the host, and discards it. */
+int stage_rehearse(const Call *c, StageWork work, char **reterr) _must_check_;
 
 /* Applies the files that an earlier step of the job prepared. Returns 0 if there are none. */
 int stage_replace(const Call *c, const char *step, char **reterr) _must_check_;

@@ -325,14 +325,14 @@ static int load_change(Change *c, const char *path, char **reterr) {
         return r < 0 ? r : find_differences(c, roots);
 }
 
-static int apply_changes(const char *path, bool only_check, char ***kept, char **reterr) {
+int snapshot_change(const char *path, char ***kept, char **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         int r = made ? load_change(&c, path, reterr) : -ENOMEM;
 
         if (r >= 0)
                 r = check_all(&c, reterr);
-        if (r < 0 || only_check)
+        if (r < 0)
                 return r;
         /* Who made it may have died between its last rename and the fsync, and without it nothing can be undone. */
         r = fsync_path(made);
@@ -341,12 +341,18 @@ static int apply_changes(const char *path, bool only_check, char ***kept, char *
         return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", made, strerror(-r)) : change_all(&c, reterr);
 }
 
-int snapshot_change(const char *path, char ***kept, char **reterr) {
-        return apply_changes(path, /* only_check= */ false, kept, reterr);
-}
+int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, void *userdata, char **reterr) {
+        _cleanup_strv_ char **kept = NULL;
+        _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = &kept };
+        int r = tree_read("", roots, &(TreeCopy){ .to = at }, &c.from, reterr);
 
-int snapshot_check(const char *path, char **reterr) {
-        return apply_changes(path, /* only_check= */ true, /* kept= */ NULL, reterr);
+        if (r >= 0)
+                r = work(userdata, reterr);
+        if (r >= 0)
+                r = tree_read(at, roots, /* copy= */ NULL, &c.to, reterr);
+        if (r >= 0)
+                r = find_differences(&c, roots);
+        return r < 0 ? r : check_all(&c, reterr);
 }
 
 int snapshot_undo(const char *path, char ***kept, char **reterr) {

@@ -56,7 +56,11 @@ int snapshot_take_copy(const char *path, const char *at, char *const *roots, cha
  * as they are instead, and their paths are appended to it. Returns the number of paths changed. */
 int snapshot_change(const char *path, char ***kept, char **reterr) _must_check_;
 
-int snapshot_check(const char *path, char **reterr) _must_check_; /* the check alone */
+/* Copies the roots to `at`, lets `work` change the copies, and checks the result as snapshot_change() with `kept` does.
+ * Takes no snapshot and changes no root. The caller removes the copies. */
+typedef int (*SnapshotWork)(void *userdata, char **reterr);
+int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, void *userdata,
+                      char **reterr) _must_check_;
 
 /* Reverts snapshot_change() for paths that are still as SNAPSHOT.made says; then that is removed. Paths that somebody
  * else has changed stay as they are, and are appended to *kept. Returns the number of paths changed; 0 where there is

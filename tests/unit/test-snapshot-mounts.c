@@ -78,6 +78,45 @@ static void test_file_is_mount_point(void **state) {
         assert_int_equal(umount(at("tree/c2ca0c898/config.yaml")), 0);
 }
 
+static int rewrite_copy(void *path, char **reterr) {
+        _cleanup_free_ char *copy = format("%s%s", at("rehearsal"), (char *) path);
+
+        return replace_file_durable(copy, "rehearsed", 9);
+}
+
+static int rewrite_both(void *path, char **reterr) {
+        assert_int_equal(replace_file_durable(path, "theirs", 6), 0);
+        return rewrite_copy(path, reterr);
+}
+
+static int do_nothing(void *path, char **reterr) {
+        return 0;
+}
+
+static int rehearse(SnapshotWork work, char *path) {
+        _cleanup_free_ char *copies = strdup(at("rehearsal"));
+
+        assert_int_equal(remove_tree(copies), 0);
+        return snapshot_rehearse(roots, copies, work, path, NULL);
+}
+
+static void test_rehearse(void **state) {
+        char digest[DIGEST_HEX_SIZE];
+
+        assert_int_equal(snapshot_digest_now(roots, digest, NULL), 0);
+        assert_int_equal(rehearse(rewrite_copy, lone), 0);
+        assert_int_equal(rehearse(rewrite_copy, absent), -ENOENT);
+        expect_digest(digest);
+        assert_int_equal(rehearse(rewrite_both, lone), 0); /* whoever writes there cannot hold up a job */
+
+        if (!own_mounts())
+                skip();
+        assert_int_equal(mount(lone, lone, NULL, MS_BIND, NULL), 0);
+        assert_int_equal(rehearse(rewrite_copy, lone), -EBUSY);
+        assert_int_equal(rehearse(do_nothing, lone), 0);
+        assert_int_equal(umount(lone), 0);
+}
+
 static void test_overlay_lower(void **state) {
         _cleanup_free_ char *options = NULL;
         char base[] = "/tmp/test-snapshot-overlay-XXXXXX";
@@ -105,9 +144,8 @@ static void test_overlay_lower(void **state) {
 
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                test(test_root_is_mount_point),
-                test(test_directory_is_mount_point),
-                test(test_file_is_mount_point),
+                test(test_root_is_mount_point), test(test_directory_is_mount_point),
+                test(test_file_is_mount_point), test(test_rehearse),
                 test(test_overlay_lower),
         };
 

@@ -211,7 +211,7 @@ int configure_run(const Call *c, json_t **ret, char **reterr) {
         if (made && !check)
                 changed = r = stage_replace(c, made, reterr);
         if (r >= 0)
-                r = stage_run(c, configure, check ? STAGE_CHECK : STAGE_REPLACE, reterr);
+                r = check ? stage_rehearse(c, configure, reterr) : stage_run(c, configure, STAGE_REPLACE, reterr);
         if (r < 0)
                 return r;
         changed = check ? 0 : changed + r;
