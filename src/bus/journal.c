@@ -104,6 +104,17 @@ int journal_read_output(const char *unit, size_t max, char ***ret, size_t *ret_e
         return r < 0 ? r : read_newest(j, 0, max, ret, ret_earlier);
 }
 
+uint64_t journal_last_output(const char *unit) {
+        _cleanup_(sd_journal_closep) sd_journal *j = NULL;
+        uint64_t when;
+
+        if (sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM) < 0 ||
+            add_journal_match(j, "_SYSTEMD_UNIT", unit) < 0 || sd_journal_seek_tail(j) < 0 ||
+            sd_journal_previous(j) <= 0 || sd_journal_get_realtime_usec(j, &when) < 0)
+                return 0;
+        return when;
+}
+
 int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret) {
         _cleanup_(sd_journal_closep) sd_journal *j = NULL;
         int r;

@@ -14,5 +14,8 @@
 #define JOURNAL_EARLIER_MAX 10000U
 int journal_read_output(const char *unit, size_t max, char ***ret, size_t *ret_earlier) _must_check_;
 
+/* Returns when journald stored the unit's newest line (CLOCK_REALTIME); 0 if there is none or it cannot be read. */
+uint64_t journal_last_output(const char *unit);
+
 /* What a unit printed, and what systemd said of it, since then (CLOCK_REALTIME). */
 int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret) _must_check_;

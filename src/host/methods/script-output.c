@@ -2,6 +2,7 @@
 
 /* ScriptOutput: what a vendor's script printed, read back from this host's journal. */
 
+#include <sys/stat.h>
 #include <time.h>
 
 #include "basic/error.h"
@@ -14,29 +15,32 @@
 
 #define LINES_MAX 499U /* and one line for what is left out */
 #define LATE_LINES_NSEC 50000000
-#define LATE_LINES_ROUNDS 40U /* at most */
-#define LATE_LINES_QUIET 3U   /* so many rounds without a new line: that was all */
-#define LATE_LINES_NONE 30U   /* so many without any: it wrote nothing, or journald is far behind */
+#define LATE_LINES_ROUNDS 40U                  /* at most */
+#define LATE_LINES_QUIET (500 * USEC_PER_MSEC) /* so long without a new line: that was all */
+#define LATE_LINES_NONE (1500 * USEC_PER_MSEC) /* so long without any: it wrote nothing, or journald is far behind */
+
+/* When the call that ran the script ended (CLOCK_REALTIME); now if it has left no result. */
+static uint64_t end_of_call(const MethodFiles *files) {
+        struct stat st;
+
+        if (stat(files->result, &st) < 0)
+                return now_real();
+        return (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000;
+}
 
 /* The journal may get the last lines after systemd has seen the end of the script. */
-static int read_script_lines(const char *unit, char ***ret, size_t *ret_earlier, char **reterr) {
-        unsigned quiet = 0;
-        size_t total = 0;
+static int read_script_lines(const char *unit, uint64_t ended, char ***ret, size_t *ret_earlier, char **reterr) {
+        int r;
 
-        for (unsigned i = 0; i < LATE_LINES_ROUNDS && quiet < (total > 0 ? LATE_LINES_QUIET : LATE_LINES_NONE); i++) {
-                size_t before = total;
-                int r;
+        for (unsigned i = 0; i < LATE_LINES_ROUNDS; i++) {
+                uint64_t now = now_real(), last = journal_last_output(unit);
 
-                if (i > 0)
-                        (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
-                strv_free(TAKE_PTR(*ret));
-                r = journal_read_output(unit, LINES_MAX, ret, ret_earlier);
-                if (r < 0)
-                        return fail(reterr, r, "the journal cannot be read: %s", strerror(-r));
-                total = strv_length(*ret) + *ret_earlier;
-                quiet = total == before ? quiet + 1 : 0;
+                if (now >= (last > ended ? last : ended) + (last > 0 ? LATE_LINES_QUIET : LATE_LINES_NONE))
+                        break;
+                (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
         }
-        return 0;
+        r = journal_read_output(unit, LINES_MAX, ret, ret_earlier);
+        return r < 0 ? fail(reterr, r, "the journal cannot be read: %s", strerror(-r)) : 0;
 }
 
 int script_output_run(const Call *c, json_t **ret, char **reterr) {
@@ -57,7 +61,7 @@ int script_output_run(const Call *c, json_t **ret, char **reterr) {
         r = method_files(c->job, c->step, method, &files);
         if (r >= 0 &&
             path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
-                r = read_script_lines(unit, &lines, &earlier, reterr);
+                r = read_script_lines(unit, end_of_call(&files), &lines, &earlier, reterr);
         if (r < 0)
                 return r;
         if (earlier > 0)

@@ -8,6 +8,7 @@
 #include "jobs/cluster/cluster.h"
 
 #define RECEIVE_TIMEOUT (5 * USEC_PER_SEC)
+#define RECEIVE_INTERVAL (10 * USEC_PER_MSEC) /* a learner that is in sync needs one round trip and one fsync */
 
 /* The invocation of dh-etcd on the new node; *ret is "" where it is not active. Caller frees. */
 static int invocation(Work *w, char **ret, char **reterr) {
@@ -46,7 +47,7 @@ static int receives_entries(Work *w, char **reterr) {
                                 new->address, s.raft_applied_index, mark, (unsigned) (RECEIVE_TIMEOUT / USEC_PER_SEC));
                         return 0;
                 }
-                r = work_sleep(w, POLL_INTERVAL);
+                r = work_sleep(w, RECEIVE_INTERVAL);
                 if (r < 0)
                         return r;
         }
