@@ -44,10 +44,6 @@ is refused for good, nor while this host shuts down.
 	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
 	doctor*. _REQUEST_ is JSON; the answer is a line of JSON on standard output.
 
-*connect* [_URL_...]
-	Tries a TCP connection to each *https://*_ADDRESS_*:*_PORT_ for 5 seconds at most, and sends nothing; a line for each says what
-	became of it. The main process of *dhetcd-connect-\*.service*, in a sandbox that can write nothing: of a job's *preflight*.
-
 The units of a job can be inspected like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
 \--slice=dhetcd.slice*. Afterwards *journalctl DHETCD_JOB=*_JOB_ has all of it.
 

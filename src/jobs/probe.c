@@ -37,21 +37,32 @@ static void warn_of_version(Work *w, const json_t *cluster) {
                         return forecast_hazards(json_get_string(row, "version"), w->warnings);
 }
 
-static int probe_job(Work *w, const json_t *cluster, json_t *answer, char **reterr) {
-        _cleanup_free_ char *trust = work_trust_path(w);
-        _cleanup_json_ json_t *forecast = NULL;
-        int r;
+/* Adds the cluster and the forecast to the answer. Fails if the job would be refused. */
+static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
+        _cleanup_json_ json_t *cluster = NULL, *forecast = NULL;
+        int r = w->steps.steps[0]->apply(w, reterr);
 
-        if (!trust)
+        RET_GATHER(r, cluster_status(w, &cluster, r < 0 ? NULL : reterr));
+        if (json_object_set(answer, "cluster", cluster ?: json_null()) < 0)
                 return -ENOMEM;
-        (void) unlink(trust); /* the preflight finds out itself whom to trust */
-        r = w->steps.steps[0]->apply(w, reterr);
         if (r < 0)
                 return r;
         warn_of_version(w, cluster);
         warn_of_locks(w);
         forecast = forecast_job(w);
         return forecast && json_object_update(answer, forecast) >= 0 ? 0 : -ENOMEM;
+}
+
+static int probe_job(Work *w, const json_t *request, json_t *answer) {
+        _cleanup_free_ char *why = NULL;
+        int r = forecast_or_refuse(w, answer, &why);
+
+        if (json_object_set_new(answer, "refused", json_boolean(r < 0)) < 0 ||
+            json_object_set_new(answer, "cause", r < 0 ? json_string(error_text(why, r)) : json_null()) < 0 ||
+            json_object_set(answer, "nodes", json_object_get(request, "nodes")) < 0 ||
+            json_object_set(answer, "hazards", w->warnings) < 0)
+                return -ENOMEM;
+        return 0;
 }
 
 static int examine(Work *w, json_t *answer, char **reterr) {
@@ -70,27 +81,16 @@ static int examine(Work *w, json_t *answer, char **reterr) {
 
 static int answer_to(Work *w, const json_t *request, json_t *answer, char **reterr) {
         _cleanup_json_ json_t *cluster = NULL;
-        _cleanup_free_ char *why = NULL;
-        bool job = w->nodes != NULL;
         int r;
 
         if (json_is_true(json_object_get(request, "doctor")))
                 return examine(w, answer, reterr);
-        r = cluster_status(w, &cluster, &why);
-        if (r < 0 && !job)
-                return fail(reterr, r, "%s", error_text(why, r));
-        if (json_object_set(answer, "cluster", cluster ?: json_null()) < 0)
-                return -ENOMEM;
-        if (!job)
-                return 0;
-        if (r >= 0)
-                r = probe_job(w, cluster, answer, &why);
-        if (json_object_set_new(answer, "refused", json_boolean(r < 0)) < 0 ||
-            json_object_set_new(answer, "cause", r < 0 ? json_string(error_text(why, r)) : json_null()) < 0 ||
-            json_object_set(answer, "nodes", json_object_get(request, "nodes")) < 0 ||
-            json_object_set(answer, "hazards", w->warnings) < 0)
-                return -ENOMEM;
-        return 0;
+        if (w->nodes)
+                return probe_job(w, request, answer);
+        r = cluster_status(w, &cluster, reterr);
+        if (r < 0)
+                return r;
+        return json_object_set(answer, "cluster", cluster) < 0 ? -ENOMEM : 0;
 }
 
 json_t *probe_run(const char *request, const char *dir, int cancel_fd) {

@@ -97,6 +97,11 @@ static int connect_host(HostClient *h) {
                         : host_connection_new_ssh(h->command, &h->connection);
 }
 
+void host_client_connect(HostClient *h) {
+        if (!h->unusable)
+                (void) connect_host(h);
+}
+
 /* ---- the message ---- */
 
 typedef struct Call {

@@ -42,6 +42,9 @@ int host_client_new(const char *address, bool local, const SshOptions *ssh, int 
 HostClient *host_client_free(HostClient *h); /* closes; ends the ssh process and waits for it */
 DEFINE_CLEANUP(HostClient *, host_client_free)
 void host_client_disconnect(HostClient *h);
+
+/* Begins to connect, and does not wait. The next call reports a failure. */
+void host_client_connect(HostClient *h);
 void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on nothing cancels (undo) */
 /* Called when the connection to the host was lost and is tried again until then (CLOCK_BOOTTIME), and with 0 once it is
  * there again; in the thread of the call. */

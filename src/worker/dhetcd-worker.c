@@ -4,8 +4,7 @@
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
  * SIGTERM means: roll back, then end. "follow" brings hosts that were lost to the end that the job had
- * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service. "connect"
- * tries, for the daemon, what can be reached.
+ * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service.
  *
  * Exit status: 0 succeeded, 1 refused, failed or not begun, 10 rolled back, 11 stuck. */
 
@@ -15,7 +14,6 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
-#include "connect.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/hosts.h"
 #include "jobs/probe.h"
@@ -305,13 +303,10 @@ int main(int argc, char *argv[]) {
                 cancel_fd = open_cancel_fd();
                 return probe_and_print(argv[2], cancel_fd);
         }
-        if (argc >= 2 && streq(argv[1], "connect"))
-                return connect_all(argv + 2, (unsigned) argc - 2) < 0 ? EXIT_REFUSED : EXIT_SUCCEEDED;
         if (parse_arguments(argc, argv, &verb, &budget) < 0) {
                 fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow JOB\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"
-                                "       dhetcd-worker connect [https://ADDRESS:PORT]...\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;
         }

@@ -1,20 +1,118 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* TryConnect: whether anything between this host and others drops what etcd will send. Nobody here has an internet
- * socket: "dhetcd-worker connect" tries. */
+/* TryConnect: whether anything between this host and others drops what etcd will send. A method has no internet
+ * socket, so "dhetcd-host connect" tries in a unit of its own. */
+
+#include "try-connect.h"
+
+#include <arpa/inet.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/socket.h>
 
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "host/command.h"
 #include "host/method.h"
 
-#define CONNECT_TIMEOUT (20 * USEC_PER_SEC) /* the worker's own is 5 s */
+#define CONNECT_TIMEOUT (5 * USEC_PER_SEC)
+#define UNIT_TIMEOUT (20 * USEC_PER_SEC)
 #define URLS_MAX 64U
 #define OUTPUT_SIZE_MAX 8192U /* a line for each */
 
+/* ---- in the unit ---- */
+
+static socklen_t make_sockaddr(const char *address, uint16_t port, struct sockaddr_storage *ret) {
+        struct sockaddr_in6 *six = (struct sockaddr_in6 *) ret;
+        struct sockaddr_in *four = (struct sockaddr_in *) ret;
+
+        *ret = (struct sockaddr_storage){};
+        if (inet_pton(AF_INET, address, &four->sin_addr) == 1) {
+                four->sin_family = AF_INET;
+                four->sin_port = htons(port);
+                return sizeof(*four);
+        }
+        if (inet_pton(AF_INET6, address, &six->sin6_addr) == 1) {
+                six->sin6_family = AF_INET6;
+                six->sin6_port = htons(port);
+                return sizeof(*six);
+        }
+        return 0;
+}
+
+/* A socket that connects, left to the end of the process; or -1, and *ret_error says what became of it at once. */
+static int begin_connect(const char *url, int *ret_error) {
+        struct sockaddr_storage to;
+        char address[ADDRESS_MAX];
+        uint16_t port;
+        socklen_t size = address_from_url(url, address, &port) < 0 ? 0 : make_sockaddr(address, port, &to);
+        int fd = size > 0 ? socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0) : -1;
+
+        if (size == 0)
+                errno = EINVAL;
+        *ret_error = fd >= 0 && connect(fd, (struct sockaddr *) &to, size) >= 0 ? 0 : errno;
+        return *ret_error == EINPROGRESS ? fd : -1;
+}
+
+/* The sockets that have come to an end are -1 afterwards. */
+static int wait_for_all(struct pollfd *fds, int *errors, unsigned n) {
+        uint64_t deadline = now_boot() + CONNECT_TIMEOUT, now;
+
+        while ((now = now_boot()) < deadline) {
+                bool open = false;
+
+                if (poll(fds, n, (int) ((deadline - now) / USEC_PER_MSEC) + 1) < 0 && errno != EINTR)
+                        return -errno;
+                for (unsigned i = 0; i < n; i++) {
+                        socklen_t size = sizeof(int);
+
+                        if (fds[i].fd >= 0 && fds[i].revents != 0) {
+                                if (getsockopt(fds[i].fd, SOL_SOCKET, SO_ERROR, errors + i, &size) < 0)
+                                        errors[i] = errno;
+                                fds[i].fd = -1;
+                        }
+                        open = open || fds[i].fd >= 0;
+                }
+                if (!open)
+                        break;
+        }
+        return 0;
+}
+
+static const char *word_of(int error) {
+        switch (error) {
+        case 0:
+                return "connected";
+        case ECONNREFUSED:
+                return "refused";
+        case EINPROGRESS:
+                return strerror(ETIMEDOUT);
+        default:
+                return strerror(error);
+        }
+}
+
+int connect_all(char *const *urls, unsigned n) {
+        _cleanup_free_ struct pollfd *fds = calloc(n, sizeof(struct pollfd));
+        _cleanup_free_ int *errors = calloc(n, sizeof(int));
+        int r;
+
+        if (n > 0 && (!fds || !errors))
+                return -ENOMEM;
+        for (unsigned i = 0; i < n; i++)
+                fds[i] = (struct pollfd){ .fd = begin_connect(urls[i], errors + i), .events = POLLOUT };
+        r = wait_for_all(fds, errors, n);
+        for (unsigned i = 0; i < n && r >= 0; i++)
+                if (puts(word_of(errors[i])) == EOF)
+                        r = -EIO;
+        return r < 0 ? r : fflush(stdout) == EOF ? -EIO : 0;
+}
+
+/* ---- the method ---- */
+
 int try_connect_run(const Call *c, json_t **ret, char **reterr) {
-        const char *argv[2 + URLS_MAX + 1] = { DHETCD_LIBEXEC_DIR "/dhetcd-worker", "connect" };
-        const Command command = { "connect", "Which hosts can be reached", argv, CONNECT_TIMEOUT, .network = true };
+        const char *argv[2 + URLS_MAX + 1] = { DHETCD_LIBEXEC_DIR "/dhetcd-host", "connect" };
+        const Command command = { "connect", "Which hosts can be reached", argv, UNIT_TIMEOUT, .network = true };
         const json_t *urls = json_object_get(c->request, "urls");
         char text[OUTPUT_SIZE_MAX], address[ADDRESS_MAX], *rest = NULL;
         _cleanup_json_ json_t *results = json_array();

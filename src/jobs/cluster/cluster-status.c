@@ -244,7 +244,7 @@ int cluster_status(Work *w, json_t **ret, char **reterr) {
         _cleanup_(cluster_done) Cluster c = {};
         int r;
 
-        r = preflight_open_etcd(w, &facts, reterr);
+        r = w->etcd ? 0 : preflight_open_etcd(w, &facts, reterr);
         if (r >= 0)
                 r = preflight_endpoints(&c.endpoints, reterr);
         if (r < 0)

@@ -415,7 +415,7 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 
-        r = w->etcd ? 0 : work_open_etcd(w, reterr); /* a probe has logged in already */
+        r = work_open_etcd(w, reterr);
         if (r >= 0)
                 r = preflight_members(w, &members, reterr);
         if (r >= 0 && !w->old)
@@ -440,6 +440,8 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
                 if (r < 0)
                         return r;
         }
+        FOREACH_HOST (h, w)
+                host_client_connect(h->client); /* ssh logs in while etcd is checked */
         r = work_set_voters(w);
         if (r >= 0)
                 r = alarms_check(w, reterr);
