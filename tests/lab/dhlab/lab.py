@@ -73,7 +73,7 @@ class Lab:
 
     def create(self, base):
         self.born = time.time()
-        self.dir.mkdir(parents=True)
+        paths.mkdir_apart(self.dir)
         self.dir.chmod(0o711)  # hosts' users see it as the root of their own tree
         layers = [self.dir / "common"]
         if self.dhetcd:

@@ -6,6 +6,8 @@ import fcntl
 import os
 import pathlib
 import re
+import struct
+import tempfile
 import time
 
 from .errors import LabError
@@ -15,6 +17,7 @@ LAB = HERE.parent
 TREE = LAB.parent.parent
 VENDOR = LAB / "vendor"
 INSTALL_DEPS = TREE / "contrib" / "install-deps"
+FS_IOC_GETFLAGS, FS_IOC_SETFLAGS, FS_TOPDIR_FL = 0x80086601, 0x40086602, 0x20000
 
 
 def cache():
@@ -29,6 +32,19 @@ def lab_dir(name):
     if not re.fullmatch(r"[a-z0-9][a-z0-9-]{0,30}", name):
         raise LabError(f"'{name}' is no name for a lab: use a-z, 0-9 and -, 31 characters at most")
     return state() / name
+
+
+def mkdir_apart(path):
+    """Makes a directory in another part of the disk than the last one. For each new file, ext4 without a journal steps over
+    all inodes nearby that were freed in the last minutes, so a lab would be slowed by those before it. Below a directory
+    with "chattr +T" it chooses the place by the name."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    parent = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
+    with contextlib.suppress(OSError):  # another file system
+        flags, = struct.unpack("I", fcntl.ioctl(parent, FS_IOC_GETFLAGS, bytes(4)))
+        fcntl.ioctl(parent, FS_IOC_SETFLAGS, struct.pack("I", flags | FS_TOPDIR_FL))
+    os.close(parent)
+    os.rename(tempfile.mkdtemp(prefix=".", dir=path.parent), path)
 
 
 @contextlib.contextmanager
