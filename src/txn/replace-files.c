@@ -344,8 +344,10 @@ int snapshot_change(const char *path, char ***kept, char **reterr) {
 int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, void *userdata, char **reterr) {
         _cleanup_strv_ char **kept = NULL;
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = &kept };
-        int r = tree_read("", roots, &(TreeCopy){ .to = at }, &c.from, reterr);
+        int r = snapshot_copy_now(roots, at, reterr);
 
+        if (r >= 0) /* not the roots: how a copy differs from its original is not the work's doing */
+                r = tree_read(at, roots, /* copy= */ NULL, &c.from, reterr);
         if (r >= 0)
                 r = work(userdata, reterr);
         if (r >= 0)
