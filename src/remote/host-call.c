@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A connection is made by the first call and kept. A call whose connection is lost is repeated once on a new one, which
- * is tried for a while: the host remembers what it has done. */
+/* A connection is made by the first call, or shortly before, and kept. A call whose connection is lost is repeated once
+ * on a new one, which is tried for a while: the host remembers what it has done. */
 
 #include "host-call.h"
 
@@ -20,6 +20,7 @@
 #define ANSWER_SIZE_MAX (4U * 1024U * 1024U)
 /* A host that answered before: a link that is down for a moment, an sshd that is restarted. */
 #define RETURN_PAUSE_MSEC 1000
+#define UNUSED_USEC (2 * USEC_PER_SEC) /* a bus drops a client that has not said hello, which the first call does */
 
 struct HostClient {
         char *address;
@@ -31,6 +32,7 @@ struct HostClient {
         HostUnreachableHandler on_unreachable; /* or NULL */
         void *on_unreachable_userdata;
         HostConnection *connection;
+        uint64_t unused_since; /* CLOCK_BOOTTIME, of a connection that no call has used yet; else 0 */
 };
 
 /* ---- life ---- */
@@ -91,6 +93,9 @@ int host_client_set_coordinator(HostClient *h, const char *coordinator) {
 }
 
 static int connect_host(HostClient *h) {
+        if (h->unused_since > 0 && now_boot() - h->unused_since > UNUSED_USEC)
+                host_client_disconnect(h);
+        h->unused_since = 0;
         if (h->connection)
                 return 0;
         return h->local ? host_connection_new_local(&h->connection)
@@ -98,8 +103,8 @@ static int connect_host(HostClient *h) {
 }
 
 void host_client_connect(HostClient *h) {
-        if (!h->unusable)
-                (void) connect_host(h);
+        if (!h->unusable && !h->connection && connect_host(h) >= 0)
+                h->unused_since = now_boot();
 }
 
 /* ---- the message ---- */

@@ -6,6 +6,8 @@
 #include "test-util.h"
 
 #include "basic/files/fs.h"
+#include "basic/string-util.h"
+#include "remote/host-client.h"
 #include "remote/host-connection.h"
 
 /* Of all that ssh has said the last line that has a word in it. */
@@ -37,8 +39,33 @@ static void test_last_words(void **state) {
         }
 }
 
+/* An ssh that says how often it was started, and fails. */
+static void test_connect_early(void **state) {
+        static const char script[] = "#!/bin/sh\necho >>\"$0.runs\"; echo run $(wc -l <\"$0.runs\") >&2\n";
+        char dir[] = "/tmp/test-host-connection-XXXXXX";
+        _cleanup_free_ char *ssh = format("%s/ssh", mkdtemp(dir)), *why = NULL;
+        _cleanup_(host_client_freep) HostClient *h = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+
+        assert_int_equal(write_file_durable(ssh, script, strlen(script), 0700, (uid_t) -1, (gid_t) -1), 0);
+        assert_int_equal(setenv("SYSTEMD_SSH", ssh, 1), 0);
+        assert_int_equal(host_client_new("10.0.0.1", false, &(SshOptions){ .user = "root" }, -1, &h), 0);
+
+        /* The call uses that connection, and reports its failure. */
+        host_client_connect(h);
+        assert_int_equal(host_describe(h, 30 * USEC_PER_SEC, &facts, &why), -EHOSTUNREACH);
+        assert_string_equal(why, "10.0.0.1: ssh: run 1");
+
+        /* One that has lain unused is replaced. */
+        host_client_connect(h);
+        sleep(3);
+        assert_int_equal(host_describe(h, 30 * USEC_PER_SEC, &facts, &why), -EHOSTUNREACH);
+        assert_string_equal(why, "10.0.0.1: ssh: run 3");
+        assert_int_equal(remove_tree(dir), 0);
+}
+
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_last_words) };
+        const struct CMUnitTest tests[] = { cmocka_unit_test(test_last_words), cmocka_unit_test(test_connect_early) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }
