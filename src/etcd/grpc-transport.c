@@ -230,7 +230,7 @@ static int drive(GrpcChannel *ch, const Transfer *t, CURLcode *ret) {
                 const CURLMsg *message;
                 int running, left, r;
 
-                if (t->stream)
+                if (t->stream && t->chunks > 0)
                         let_data_gather(ch);
                 r = wait_for_events(ch, t);
                 if (r < 0)

@@ -72,7 +72,7 @@ static int find_source(Work *w, Host **ret, char **reterr) {
         }
         *ret = leader;
         FOREACH_MEMBER (h, w)
-                if (h != leader && cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) > 0)
+                if (h != leader && cluster_follows(w, h, leader, VOTER_LAG_MAX, NULL, NULL, NULL) > 0)
                         *ret = h;
         return 0;
 }

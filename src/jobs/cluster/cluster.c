@@ -199,16 +199,13 @@ int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, char **r
 
 /* ---- how far they are ---- */
 
-int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
-                      char **reterr) {
+int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin, uint64_t *ret_index,
+                    uint64_t *ret_leader_index, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus leader_status = {}, s = {};
-        Host *leader;
         int r;
 
         /* The leader is asked first: what it had then, the other must have now. */
-        r = cluster_leader(w, &leader, reterr);
-        if (r >= 0)
-                r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &leader_status, reterr);
+        r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &leader_status, reterr);
         if (r >= 0)
                 r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, reterr);
         if (r == -ECANCELED)
@@ -236,6 +233,16 @@ int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_ind
                 return 0;
         }
         return 1;
+}
+
+int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
+                      char **reterr) {
+        Host *leader;
+        int r = cluster_leader(w, &leader, reterr);
+
+        if (r < 0)
+                return r == -ECANCELED ? r : 0;
+        return cluster_follows(w, h, leader, margin, ret_index, ret_leader_index, reterr);
 }
 
 int cluster_mark(Work *w, uint64_t *ret_index, char **reterr) {

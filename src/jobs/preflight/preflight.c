@@ -245,7 +245,7 @@ static int check_voters(Work *w, uint64_t *ret_db_size, char **reterr) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
                 _cleanup_free_ char *why = NULL;
 
-                r = cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, &why);
+                r = cluster_follows(w, h, leader, VOTER_LAG_MAX, NULL, NULL, &why);
                 if (r <= 0)
                         return fail(reterr, r < 0 ? r : -EHOSTDOWN,
                                     "member %s is not healthy: %s. See: dhetcd doctor. Where it never comes back: "
@@ -415,7 +415,7 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 
-        r = work_open_etcd(w, reterr);
+        r = w->etcd ? 0 : work_open_etcd(w, reterr); /* it is repeated after waiting for a lock */
         if (r >= 0)
                 r = preflight_members(w, &members, reterr);
         if (r >= 0 && !w->old)
