@@ -214,7 +214,8 @@ static int wait_for_events(GrpcChannel *ch, const Transfer *t) {
         return 0;
 }
 
-/* Pauses when all of a stream that has arrived is read. Waking up for each TLS record slows a snapshot by a tenth. */
+/* Pauses when all of a stream that has arrived is read. Waking up for each TLS record slows a snapshot by a tenth.
+ * Linux' usual receive window, 3 MB, holds more than etcd was seen to send in one pause. */
 static void let_data_gather(GrpcChannel *ch) {
         long due_msec;
         int ready;

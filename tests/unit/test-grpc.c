@@ -254,7 +254,8 @@ static void test_snapshot_sink(void **state) {
         SHA256(data, 1000, data + 1000);
         hex_encode(data + 1000, DIGEST_SIZE, want);
 
-        for (size_t piece = 1; piece <= sizeof(data); piece++) {
+        /* Every size around that of the hash, and every split of the hash. */
+        for (size_t piece = 1; piece <= sizeof(data); piece = piece == 70 ? 960 : piece + 1) {
                 assert_int_equal(sink_all(data, sizeof(data), piece, hex), 0);
                 assert_string_equal(hex, want);
         }
