@@ -345,8 +345,21 @@ class Recover(RecoverCase):
         self.assertEqual(sorted(set(again), key=str), sorted(again, key=str))
         self.assertLessEqual(len(told) - len(again), 3)  # ssh has so many words for a host that is off
 
-    # What old jobs left goes, on every host; what the last one left stays.
-    def test_6_old_records_are_pruned(self):
+    # After the promotion the way is forward. The last test: the lab has a member more.
+    def test_9_job_host_off_after_promotion(self):
+        self.off_and_on("promote", "done")
+        self.wait_end("succeeded")
+        self.assert_voters(3)
+        self.assert_configs(3)
+        self.assert_nothing_left()
+        self.assertEqual(self.dhetcd("recover", "--all").returncode, SUCCEEDED)
+
+
+class Pruning(RecoverCase):
+    """What old jobs left goes, on every host; what the last one left stays. It has a lab of its own: KeepJobs= counts for each
+    way in which a job can end, so the jobs of other tests would stay too."""
+
+    def test_old_records_are_pruned(self):
         for host in ("dh1", "dh2", NEW):
             self.lab.write(host, CONF, "[job]\nKeepJobs=1\n")
         try:
@@ -368,15 +381,6 @@ class Recover(RecoverCase):
 
     def jobs(self):
         return [json.loads(text) for text in self.job_files("dh1")]
-
-    # After the promotion the way is forward. The last test: the lab has a member more.
-    def test_9_job_host_off_after_promotion(self):
-        self.off_and_on("promote", "done")
-        self.wait_end("succeeded")
-        self.assert_voters(3)
-        self.assert_configs(3)
-        self.assert_nothing_left()
-        self.assertEqual(self.dhetcd("recover", "--all").returncode, SUCCEEDED)
 
 
 class HostGone(RecoverCase):
