@@ -98,8 +98,8 @@ static void answer(SSL *ssl, uint32_t stream, const Scenario *s) {
                 send_frame(ssl, 0, 0, stream, s->body + at, s->body_size - at < piece ? s->body_size - at : piece);
         if (s->flags & RESET_STREAM)
                 send_frame(ssl, 3, 0, stream, "\0\0\0\2", 4);
-        else if (s->flags & HANG_UP)
-                _exit(0);
+        else if (s->flags & HANG_UP) /* not close(): with a frame unread, a reset would overtake what was sent */
+                shutdown(SSL_get_fd(ssl), SHUT_WR);
         else if (!(s->flags & STALL))
                 send_frame(ssl, t > 0 ? 1 : 0, t > 0 ? 0x4 | 0x1 : 0x1, stream, trailers, t);
 }
