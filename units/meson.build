@@ -40,6 +40,7 @@ foreach prefix_of_name, files : {
   'host' : ['sandbox.conf', 'host.conf'],
   'users' : ['sandbox.conf', 'stranger.conf'],
   'connect' : ['sandbox.conf', 'stranger.conf'],
+  'etcd' : ['sandbox.conf', 'etcd-user.conf'],
   'exec' : ['vendor.conf'],
 }
   install_data(files, install_dir : units_dir / 'dhetcd-@0@-.service.d'.format(prefix_of_name))

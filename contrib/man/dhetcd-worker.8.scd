@@ -12,6 +12,8 @@ dhetcd-worker, dhetcd.slice - does a job
 
 /usr/libexec/dhetcd/dhetcd-worker probe _REQUEST_
 
+/usr/libexec/dhetcd/dhetcd-worker elect _CLUSTER-ID_ _MEMBER-ID_
+
 # DESCRIPTION
 
 *dhetcdd*(8) starts it, in transient units in _dhetcd.slice_; it is not for the command line. The log of _JOB_ is
@@ -43,6 +45,10 @@ is refused for good, nor while this host shuts down.
 *probe*
 	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
 	doctor*. _REQUEST_ is JSON; the answer is a line of JSON on standard output.
+
+*elect*
+	The main process of *dhetcd-etcd-election.service*: tells this host's etcd to start an election, again and again until the unit is
+	stopped. The IDs are etcd's, in hexadecimal.
 
 The units of a job can be inspected like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
 \--slice=dhetcd.slice*. Afterwards *journalctl DHETCD_JOB=*_JOB_ has all of it.

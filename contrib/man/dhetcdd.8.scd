@@ -33,6 +33,10 @@ each call, in a sandboxed transient unit:
 	Of a job's *preflight*, in a sandbox that can write nothing. It tries a TCP connection to the etcd ports of other nodes for 5 seconds
 	at most, and sends nothing.
 
+*dhetcd-etcd-election.service*
+	Runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
+	*dhetcd-steps*(7).
+
 On the host where a job was requested it also keeps the queue. A job is done by a
 worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which changes nothing). When the worker dies of anything, systemd itself
 starts the recovery of what it left (*ExecStopPost=*). Only once the unit is gone does *dhetcdd* read the outcome from the

@@ -98,6 +98,11 @@ int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_
 int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatus *ret, char **reterr) _must_check_;
 int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint64_t timeout,
                      char **reterr) _must_check_;
+/* Ends the election timeout of a cluster's only member, as a leader does when it hands over: a follower starts an
+ * election at once, and a leader ignores it. It is sent to the peer port, so the client needs a peer certificate.
+ * Returns 0 once the member has received it; -EACCES if it refuses it, as a member of another cluster does. */
+int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t cluster_id, uint64_t member_id,
+                              uint64_t timeout, char **reterr) _must_check_;
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
                  char **reterr) _must_check_;
 /* Active alarms as text ("NOSPACE at 8e9e05c52164694d"), joined by "; "; NULL where none. > 0 where there are any. */

@@ -12,6 +12,8 @@
 #include "grpc-transport.h"
 
 #define TEXTS_MAX 16U
+#define RAFT_TIMEOUT_NOW 14U
+#define RAFT_MESSAGE_SIZE 32U /* three numbers */
 
 void etcd_status_done(EtcdStatus *s) {
         free(s->errors);
@@ -87,6 +89,44 @@ int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint6
 
         request.target_id = target;
         return etcd_unary(c, q, &pb__move_leader_response__descriptor, &answer, reterr);
+}
+
+static int discard(const void *data, size_t size, void *userdata) {
+        return 0;
+}
+
+/* The message has no term, which raft takes for the member's present one. */
+int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t cluster_id, uint64_t member_id,
+                              uint64_t timeout, char **reterr) {
+        _cleanup_free_ char *cluster = format("X-Etcd-Cluster-ID: %" PRIx64, cluster_id);
+        struct curl_slist
+                version = { .data = (char *) "X-Server-Version: 3.4.0" }, /* etcd refuses a peer that has none */
+                headers = { .data = cluster, .next = &version };
+        Pb__RaftMessage message = PB__RAFT_MESSAGE__INIT;
+        uint8_t body[RAFT_MESSAGE_SIZE];
+        Transfer t = {
+                .what = "MsgTimeoutNow",
+                .path = "/raft",
+                .headers = &headers,
+                .body = body,
+                .deadline = deadline_after(timeout),
+                .cancel_fd = c->cancel_fd,
+                .http1 = true, /* the peer port takes HTTP/2 for gRPC */
+                .on_data = discard,
+        };
+        GrpcChannel *channel;
+        int r;
+
+        message.type = RAFT_TIMEOUT_NOW;
+        message.to = message.from = member_id;
+        t.body_size = pb__raft_message__pack(&message, body);
+        r = cluster ? etcd_channel_of_url(c, peer_url, &channel, reterr) : -ENOMEM;
+        if (r >= 0)
+                r = grpc_channel_transfer(channel, &t, reterr);
+        if (r < 0 || t.http_status == 204)
+                return r;
+        return fail(reterr, t.http_status >= 500 ? -EHOSTDOWN : -EACCES, "%s at %s: answered with HTTP status %ld",
+                    t.what, peer_url, t.http_status);
 }
 
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,

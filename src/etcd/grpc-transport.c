@@ -124,7 +124,7 @@ static size_t on_curl_header(char *line, size_t size, size_t n, void *userdata) 
 /* What is the same for all transfers of a channel. */
 static CURLcode set_channel(GrpcChannel *ch, const Transfer *t) {
         SET(ch->easy, CURLOPT_ERRORBUFFER, ch->error);
-        SET(ch->easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2TLS);
+        SET(ch->easy, CURLOPT_HTTP_VERSION, (long) (t->http1 ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS));
 #if LIBCURL_VERSION_NUM >= 0x075500 /* 7.85 */
         SET(ch->easy, CURLOPT_PROTOCOLS_STR, "https");
 #else
@@ -361,7 +361,7 @@ static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, char **reterr) 
 
         (void) curl_easy_getinfo(ch->easy, CURLINFO_RESPONSE_CODE, &t->http_status);
         (void) curl_easy_getinfo(ch->easy, CURLINFO_HTTP_VERSION, &version);
-        if (t->body && version != CURL_HTTP_VERSION_2_0)
+        if (t->body && !t->http1 && version != CURL_HTTP_VERSION_2_0)
                 return fail(reterr, -EPROTO, "%s at %s: the peer does not speak HTTP/2", t->what, ch->endpoint);
         return 0;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One HTTP/2 request and its answer over a channel's connection; what is below gRPC. */
+/* One HTTP request and its answer over a channel's connection; what is below gRPC. */
 
 #include <curl/curl.h>
 
@@ -20,6 +20,7 @@ typedef struct Transfer {
         int cancel_fd;
         bool stream; /* a long answer: its rate counts, not its latency */
         bool tls12;  /* a new connection, if one is made, is of TLS 1.2 */
+        bool http1;  /* … and of HTTP/1.1 */
 
         /* A negative errno ends the transfer. The value has no blanks around it; headers and trailers are one. */
         int (*on_header)(const char *name, size_t name_length, const char *value, size_t length, void *userdata);

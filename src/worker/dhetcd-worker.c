@@ -4,7 +4,8 @@
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
  * SIGTERM means: roll back, then end. "follow" brings hosts that were lost to the end that the job had
- * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service.
+ * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service; "elect" is
+ * that of dhetcd-etcd-election.service.
  *
  * Exit status: 0 succeeded, 1 refused, failed or not begun, 10 rolled back, 11 stuck. */
 
@@ -14,6 +15,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
+#include "election.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/hosts.h"
 #include "jobs/probe.h"
@@ -303,10 +305,17 @@ int main(int argc, char *argv[]) {
                 cancel_fd = open_cancel_fd();
                 return probe_and_print(argv[2], cancel_fd);
         }
+        if (argc == 4 && streq(argv[1], "elect")) {
+                r = election_call(argv[2], argv[3], &why);
+                fprintf(stderr, "etcd cannot be told to elect itself at once, and waits for its election timeout: %s\n",
+                        error_text(why, r));
+                return EXIT_REFUSED;
+        }
         if (parse_arguments(argc, argv, &verb, &budget) < 0) {
                 fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow JOB\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"
+                                "       dhetcd-worker elect CLUSTER-ID MEMBER-ID\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;
         }

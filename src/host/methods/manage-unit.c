@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* ManageUnit: dh-etcd.service through systemd's own interface, and nothing but it. */
+/* ManageUnit: dh-etcd.service through systemd's own interface, and nothing but it. With the option
+ * "alone": { "cluster": ID, "member": ID }, the only member of a cluster is told to elect itself once it runs. */
 
 #include "manage-unit.h"
 
@@ -11,12 +12,15 @@
 #include "basic/string-util.h"
 #include "bus/journal.h"
 #include "bus/names.h"
+#include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
 #include "host/stop.h"
 #include "host/unit-files.h"
 
 #define UNIT_DIR "/etc/systemd/system"
+#define ELECTION_UNIT "dhetcd-etcd-election.service"
+#define ELECTION_START_TIMEOUT (10 * USEC_PER_SEC)
 #define LINES_MAX 8U
 #define LINE_SIZE 240U /* in a message; the journal has all of it */
 #define LATE_LINES_NSEC 300000000
@@ -133,6 +137,36 @@ int manage_unit(const Call *c, const char *verb, uint64_t timeout, char **reterr
         return r;
 }
 
+/* Starts "dhetcd-worker elect" without waiting for it. systemd stops it however the unit of this call ends. */
+static int start_election_unit(const Call *c, const json_t *alone, char **reterr) {
+        static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
+        const char *const argv[] = { program, "elect", json_get_string(alone, "cluster"),
+                                     json_get_string(alone, "member"), NULL };
+        _cleanup_free_ char *own = format(METHOD_UNIT, c->job, c->step, c->method);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        UnitProperties p;
+        int r;
+
+        r = own ? unit_properties_open(c->bus, ELECTION_UNIT, "Early election of the only etcd member", &p) : -ENOMEM;
+        if (r < 0)
+                return r;
+        unit_property_command(&p, argv, NULL);
+        unit_property(&p, "User", "s", "etcd");
+        unit_property(&p, "BindsTo", "as", 1, own);
+        unit_property(&p, "RuntimeMaxUSec", "t", call_timeout(c));
+        unit_property_writable(&p, NULL);
+        unit_property_step_fields(&p, c->job, c->step, c->address, ELECTION_UNIT);
+        r = unit_properties_close(&p, &m);
+        return r < 0 ? r : unit_call(c->bus, m, ELECTION_UNIT, ELECTION_START_TIMEOUT, NULL, reterr);
+}
+
 int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
+        const json_t *alone = json_object_get(c->request, "alone");
+        _cleanup_free_ char *why = NULL;
+        int r = alone ? start_election_unit(c, alone, &why) : 0;
+
+        if (r < 0)
+                call_event(c, EVENT_WARNING, LOG_NOTICE, "etcd will wait for its election timeout: %s",
+                           r == -EEXIST ? ELECTION_UNIT " is masked or in use" : error_text(why, r));
         return manage_unit(c, call_string(c, "verb"), call_timeout(c), reterr);
 }

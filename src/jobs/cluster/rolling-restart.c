@@ -2,20 +2,35 @@
 
 /* Members are restarted one at a time, the leader last and after it has handed over. */
 
+#include <inttypes.h>
+
 #include "basic/error.h"
 #include "cluster.h"
 
 #define LEADER_TIMEOUT (15 * USEC_PER_SEC) /* an election takes some seconds on a busy machine */
 
+/* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if the member list has no other member. NULL otherwise,
+ * and where the list cannot be read: the restart is then merely slower. Caller frees. */
+static json_t *ids_if_alone(Work *w, const Host *h) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+
+        if (work_members(w) > 1 || cluster_members(w, &members, NULL) < 0 || members->n > 1)
+                return NULL;
+        return json_pack("{so so}", "cluster", json_sprintf("%" PRIx64, members->cluster_id), "member",
+                         json_sprintf("%" PRIx64, h->member_id));
+}
+
 /* RestartUnit on one host, and proof that it has rejoined the cluster. */
 static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
         uint64_t begun = now_boot();
+        json_t *request = json_pack("{ss so*}", "verb", "restart", "alone", ids_if_alone(w, h));
         int r;
 
         work_progress_of(w, h, &(Progress){ .phase = "restarting", .unit = DH_ETCD_UNIT }, "restarting %s on %s",
                          DH_ETCD_UNIT, h->address);
         etcd_client_disconnect(w->etcd); /* else it takes a second longer to stop */
-        r = host_manage_unit(h->client, w->job, step, "restart", w->config->step_timeout_usec, reterr);
+        r = host_change(h->client, HOST_METHOD(ManageUnit), w->job, step, request, w->config->step_timeout_usec,
+                        reterr);
         if (r < 0)
                 return r;
         r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);

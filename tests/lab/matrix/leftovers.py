@@ -14,7 +14,8 @@ TREES = ("/etc", "/var/lib/dhetcd", "/usr/illumon", "/root", "/tmp")
 OURS = ("dhetcd-recover", "dhetcd-add")
 # As the kernel cuts their names.
 PROCESSES = ("ssh", "dhetcd-worker", "systemd-stdio-b")
-UNITS = ("dhetcd-job-", "dhetcd-exec-", "dhetcd-host-", "dhetcd-probe-", "dhetcd-install-", "dhetcd-installer-")
+UNITS = ("dhetcd-job-", "dhetcd-exec-", "dhetcd-host-", "dhetcd-probe-", "dhetcd-install-", "dhetcd-installer-",
+         "dhetcd-etcd-")
 
 
 def lines(lab, host, argv):

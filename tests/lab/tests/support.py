@@ -210,6 +210,15 @@ class LabCase(unittest.TestCase):
         """When, in microseconds of the clock that all hosts share: time.monotonic()."""
         return int(self.lab.exec(host, ["systemctl", "show", "--value", "-p", "ExecMainStartTimestampMonotonic", "dh-etcd"]).stdout)
 
+    def elected_early(self, host="dh1"):
+        """Whether the etcd that runs now was told to start an election."""
+        invocation = self.lab.exec(host, ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]).stdout.strip()
+        return "received MsgTimeoutNow" in self.lab.exec(host, ["journalctl", "-o", "cat", f"_SYSTEMD_INVOCATION_ID={invocation}"]).stdout
+
+    def lengthen_elections(self, host="dh1"):
+        """From its next start on, a new cluster would need 5 to 10 s for an election: also on a busy machine it is told first."""
+        self.lab.exec(host, ["sed", "-i", "s/^election-timeout:.*/election-timeout: 5000/", "/etc/etcd/dh/latest/config.yaml"])
+
     def script_hangs(self, host):
         return self.lab.exec(host, ["pgrep", "-x", "sleep"], check=False).returncode == 0
 
@@ -272,7 +281,7 @@ class LabCase(unittest.TestCase):
         """No lock, unit, ssh process or temporary file."""
         for host in self.lab.hosts:
             units = self.lab.exec(host.name, ["systemctl", "list-units", "--plain", "--no-legend", "--all",
-                                              "dhetcd-job-*", "dhetcd-exec-*", "dhetcd-host-*"]).stdout
+                                              "dhetcd-job-*", "dhetcd-exec-*", "dhetcd-host-*", "dhetcd-etcd-*"]).stdout
             self.assertEqual(units.strip(), "", host.name)
             failed = self.lab.exec(host.name, ["systemctl", "--failed", "--plain", "--no-legend"]).stdout
             self.assertEqual([f for f in failed.splitlines() if "dhetcd-add@" not in f], [], host.name)

@@ -46,9 +46,10 @@ class Units(threading.Thread):
             time.sleep(0.005)
 
     def own(self):
-        """Those that run a program of ours, or read the vendor's dh_users; not the vendor's own scripts."""
-        return {name: text for name, text in self.found.items()
-                if re.search(r'ExecStart="?/usr/libexec/dhetcd/', text) or name.startswith("dhetcd-users-")}
+        """Those that run a program of ours, or read the vendor's dh_users; not the vendor's own scripts, which
+        "dhetcd-host exec" only starts."""
+        return {name: text for name, text in self.found.items() if name.startswith("dhetcd-users-")
+                or re.search(r'ExecStart="?/usr/libexec/dhetcd/', text) and not name.startswith("dhetcd-exec-")}
 
 
 class AccountCase(LabCase):
@@ -205,7 +206,7 @@ class Exposure(AccountCase):
     """Every transient unit that runs our own code is in a sandbox."""
 
     slow = 1
-    lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}}
+    lab_options = {"hosts": 2, "members": 1}
 
     def test_all_kinds(self):
         """Those too that live for a moment; "FillDataDirectory" is in AccountsRescue."""
@@ -216,7 +217,7 @@ class Exposure(AccountCase):
             self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
             self.add(address(2), expect=ROLLED_BACK)
             self.lab.fix("dh2")
-        self.check_exposure(units, "dhetcd-job-", "dhetcd-probe-", "dhetcd-users-", "dhetcd-connect-")
+        self.check_exposure(units, "dhetcd-job-", "dhetcd-probe-", "dhetcd-users-", "dhetcd-connect-", "dhetcd-etcd-")
         self.check_exposure(there, "dhetcd-users-", "dhetcd-connect-")
 
 

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* After a restart etcd waits up to two election timeouts to hear from a leader, and serves nobody meanwhile. The only
+ * member of a cluster waits in vain, so its timeout is ended for it. Nothing depends on this: without it the member is
+ * merely back later. It is for no other member: etcd 3.4 would count votes by a member list from the middle of its log.
+ *
+ * This runs as the user etcd, beside the restart, and so reads no file that etcd could not. */
+
+#include "election.h"
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "jobs/cluster/cluster.h"
+#include "vendor/yaml/config-yaml.h"
+
+#define INTERVAL_NSEC 20000000
+#define REFUSALS_MAX 3U /* a member that is just stopping may fail in any way */
+
+int election_call(const char *cluster_id, const char *member_id, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_(etcd_client_freep) EtcdClient *peer = NULL;
+        unsigned refusals = 0;
+        int r;
+
+        r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
+        if (r < 0)
+                return r;
+        r = etcd_client_new(&(EtcdOptions){ .ca_file = config->peer.trusted_ca_file,
+                                            .cert_file = config->peer.cert_file,
+                                            .key_file = config->peer.key_file,
+                                            .cancel_fd = -1 },
+                            &peer, reterr);
+        if (r < 0)
+                return r;
+
+        /* An answer does not show whether the old or the new etcd sent it, so keep sending. A leader ignores it. */
+        for (;;) {
+                _cleanup_free_ char *why = NULL;
+
+                r = etcd_end_election_timeout(peer, config->initial_advertise_peer_urls ?: "",
+                                              strtoull(cluster_id, NULL, 16), strtoull(member_id, NULL, 16),
+                                              ETCD_TIMEOUT, &why);
+                if (r < 0 && !cluster_may_pass(r) && ++refusals == REFUSALS_MAX)
+                        return fail(reterr, r, "%s", error_text(why, r));
+                (void) nanosleep(&(struct timespec){ .tv_nsec = INTERVAL_NSEC }, NULL);
+        }
+}
