@@ -68,14 +68,14 @@ journal names it.
 *unpack*: "scp", "config_packager.sh etcd unpackage-server N", "unpackage-client"
 	Sends the package to every host, and unpacks it on the new nodes. There _initial-cluster_ lists the members and the new nodes up to this one, with
 	_initial-cluster-state: existing_, and heartbeat, election timeout, quota, auto-compaction and request limits are those of the
-	members. On the members *finish* is tried on copies. Undo: the new node's old files.
+	members. The data directory must be empty; with *--move-data-aside* one that is not is renamed. On the members *finish* is tried on
+	copies. Undo: the new node's old files.
 
 *add-learner*: "etcdctl.sh member add etcd-N --peer-urls=… --learner"
 	Skipped after *add-early*. Where the answer is lost, the member list shows what happened. Undo: the learner is removed.
 
 *start*: "enable_dh_etcd_systemd.sh" on the new node
-	The script works on the host itself, and can write only unit files and etcd's data. The data directory must be empty; with
-	*--move-data-aside* one that is not is renamed. Undo: etcd is stopped and disabled there, the
+	The script works on the host itself, and can write only unit files and etcd's data. Undo: etcd is stopped and disabled there, the
 	old files are back, and the data that it wrote is moved aside, never deleted. For that _/var/lib/etcd/dh_ stays, also where it is new.
 
 *sync*: "Once the new node's RAFT INDEX is within one step"

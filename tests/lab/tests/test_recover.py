@@ -275,28 +275,32 @@ class Recover(RecoverCase):
         self.lab.exec("dh1", ["systemctl", "restart", "dhetcd-recover.timer"])
 
     # Somebody changes etcd's password in the middle: nothing more can be asked of it until it is the old one again.
-    def add_while_password_changes(self, step, expect):
+    def add_while_password_changes(self, step, script, expect):
+        """The step's script is slow, so that the job does not outrun the change."""
         old = self.lab.read("dh1", "/etc/sysconfig/deephaven/etcd/client/root/password").strip()
 
         def change(new, **kwargs):
             self.lab.etcdctl("dh1", "user", "passwd", "root", "--interactive=false", input=f"{new}\n", **kwargs)
+        self.lab.break_script(NEW, script, "slow")
         changed = When(self.lab, step, "intent", lambda: change("another"))
         output = self.add(address(3), expect=expect)
+        self.lab.fix(NEW, script)
         changed.done()
         self.assertIn("user or password is wrong", output)
         return output, lambda: change(old, password="another")
 
     def test_5_password_changed_in_unpack(self):
         """The member list has not been touched yet: etcd is not needed to roll back."""
-        _, change_back = self.add_while_password_changes("unpack", ROLLED_BACK)
+        _, change_back = self.add_while_password_changes("unpack", "config_packager.unpackage-client", ROLLED_BACK)
         change_back()
         self.assert_unchanged(self.before, self.list_before)
 
     def test_5_password_changed_in_sync(self):
         """In the meantime its log is damaged, and other jobs end: it is kept, and nothing is done from a damaged log."""
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=4\n[job]\nKeepJobs=1\n")
-        output, change_back = self.add_while_password_changes("sync", STUCK)
+        output, change_back = self.add_while_password_changes("start", "enable_dh_etcd_systemd", STUCK)
         job = self.newest_job()["job"]
+        self.assertIn("sync: failed", output)
         self.assertIn(f"dhetcd recover {job}", output)
         self.check_kept(job)
         self.lab.exec("dh1", ["rm", CONF])

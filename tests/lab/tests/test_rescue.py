@@ -181,7 +181,13 @@ class Rescue(RescueCase):
         self.boot_without_etcd("dh2")
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=20\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
-        event = When(self.lab, "promote", "done", lambda: self.lab.cut_power("dh2"), timeout=300)
+        self.wait_at("forward.finish.after-intent")
+
+        def lose_new_voter():
+            self.wait("the job waits after the promotion", self.is_reached, 20)
+            self.lab.cut_power("dh2")
+            self.disarm()
+        event = When(self.lab, "promote", "done", lose_new_voter, timeout=300)
         output = self.add(address(2), expect=STUCK, options=["--move-data-aside"], timeout=900)
         event.done()
         stuck = self.newest_job()

@@ -206,7 +206,7 @@ class RevertFaults(LabCase):
         self.lab.cut_power("dh2")
         self.disarm()
         self.wait("the job is stuck", lambda: self.job(job)["state"] == "stuck", 120)
-        self.assertIn(f"a lock is left: {address(2)}", self.job(job)["text"])
+        self.assertIn(f"a host is still locked: {address(2)}", self.job(job)["text"])
         self.lab.boot("dh2")
         lock = self.lab.host("dh2").path(LOCK)
         self.assertTrue(lock.exists())

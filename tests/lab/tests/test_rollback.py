@@ -273,7 +273,7 @@ class Faults:
         return f"/var/lib/etcd/dh/{latest.split('/')[-1]}"
 
     # Somebody else writes to the data directory after the preflight: what is there is neither taken nor touched.
-    def test_08_start_data_directory_not_empty(self):
+    def test_05_unpack_data_directory_not_empty(self):
         data, before = self.data(), self.lab.fingerprint(NEW)["data"]
         events = []
 
@@ -292,7 +292,7 @@ class Faults:
             self.lab.exec(NEW, ["rm", "-r", data])
             if not before:
                 self.lab.exec(NEW, ["rmdir", "/var/lib/etcd/dh"])
-        self.check_undone("start", inject, fix, says=["is not empty", "--move-data-aside"])
+        self.check_undone("unpack", inject, fix, says=["is not empty", "--move-data-aside"])
 
     def look(self, data):
         """Owner, mode, time and size of all that is in it."""

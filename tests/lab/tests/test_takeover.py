@@ -130,10 +130,13 @@ class Takeover(TakeoverCase):
         own = []
 
         def hold():
+            self.wait("the last script before the promotion runs", lambda: self.script_hangs(NEW), 20)
             own.append(self.lab.read(NEW, LOCK))
             self.lab.write(NEW, LOCK, held)
+            self.lab.fix(NEW, "enable_dh_etcd_systemd")
+        self.lab.break_script(NEW, "enable_dh_etcd_systemd", "slow")
         with self.lab.writer() as writer:
-            holding = When(self.lab, "promote", "intent", hold)
+            holding = When(self.lab, "start", "intent", hold)
             failing = When(self.lab, "finish", "retry", lambda: self.lab.cut_power("dh1"))
             self.lab.exec("dh1", ["dhetcd", "add", "--no-block", address(4)])
             job = self.newest_job()["job"]
