@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* After a restart etcd waits up to two election timeouts to hear from a leader, and serves nobody meanwhile. The only
- * member of a cluster waits in vain, so its timeout is ended for it. Nothing depends on this: without it the member is
- * merely back later. It is for no other member: etcd 3.4 would count votes by a member list from the middle of its log.
+ * member of a cluster waits in vain, so its timeout is ended for it. From 3.5 on etcd then makes the same checks as
+ * after a real timeout. Nothing depends on this: without it the member is merely back later.
  *
  * This runs as the user etcd, beside the restart, and so reads no file that etcd could not. */
 

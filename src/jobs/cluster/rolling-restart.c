@@ -8,13 +8,19 @@
 #include "cluster.h"
 
 #define LEADER_TIMEOUT (15 * USEC_PER_SEC) /* an election takes some seconds on a busy machine */
+/* An earlier etcd would start the election while it still replays old changes of its member list. */
+#define EARLY_ELECTION_SINCE "3.5"
 
-/* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if the member list has no other member. NULL otherwise,
- * and where the list cannot be read: the restart is then merely slower. Caller frees. */
+/* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if this is the only member and can be told to elect
+ * itself. NULL otherwise, and where that cannot be found out: the restart is then merely slower. Caller frees. */
 static json_t *ids_if_alone(Work *w, const Host *h) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
 
         if (work_members(w) > 1 || cluster_members(w, &members, NULL) < 0 || members->n > 1)
+                return NULL;
+        if (etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL) < 0 ||
+            strverscmp(status.version, EARLY_ELECTION_SINCE) < 0)
                 return NULL;
         return json_pack("{so so}", "cluster", json_sprintf("%" PRIx64, members->cluster_id), "member",
                          json_sprintf("%" PRIx64, h->member_id));

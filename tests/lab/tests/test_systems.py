@@ -31,13 +31,15 @@ class System:
     def test_3_grows(self):
         """By an operator who is not root, with this system's polkit."""
         prepare_operators(self.lab)
-        self.lengthen_elections()
+        early = not self.lab_options["etcd_version"].startswith("3.4.")
+        if early:
+            self.lengthen_elections()
         self.assertIn("authentication", self.as_user("stranger", "dhetcd", "add", address(2)).stderr)
         with self.lab.writer() as writer:
             done = self.as_user("alice", "dhetcd", "add", address(2), address(3))
             self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
             self.assert_levels(self.newest_job()["job"], "dh1")
-            self.assertTrue(self.elected_early())
+            self.assertEqual(self.elected_early(), early)
             self.assert_voters(3)
             self.assert_configs(3)
             self.assert_nothing_left()
