@@ -62,8 +62,8 @@ journal names it.
 	After a restart etcd waits up to two election timeouts for a leader, and serves nobody meanwhile. The only member of a cluster has no
 	leader to wait for, so from etcd 3.5 on it is told to elect itself at once: _dhetcd-etcd-election.service_ sends it _MsgTimeoutNow_,
 	the message with which a leader hands over, on its own peer port and with its own peer certificate. That is etcd's protocol between
-	members, not its public API. If it fails, the member is merely back later, after its timeout. To do without it: *systemctl mask
-	dhetcd-etcd-election.service*.
+	members, not its public API. If it fails, the member is merely back later, after its timeout. To do without it, run on the member's host:
+	*systemctl mask dhetcd-etcd-election.service*.
 
 *unpack*: "scp", "config_packager.sh etcd unpackage-server N", "unpackage-client"
 	Sends the package to every host, and unpacks it on the new nodes. There _initial-cluster_ lists the members and the new nodes up to this one, with

@@ -99,9 +99,8 @@ static int discard(const void *data, size_t size, void *userdata) {
 int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t cluster_id, uint64_t member_id,
                               uint64_t timeout, char **reterr) {
         _cleanup_free_ char *cluster = format("X-Etcd-Cluster-ID: %" PRIx64, cluster_id);
-        struct curl_slist
-                version = { .data = (char *) "X-Server-Version: 3.4.0" }, /* etcd refuses a peer that has none */
-                headers = { .data = cluster, .next = &version };
+        struct curl_slist version = { .data = (char *) "X-Server-Version: 3.4.0" }; /* etcd requires a version */
+        struct curl_slist headers = { .data = cluster, .next = &version };
         Pb__RaftMessage message = PB__RAFT_MESSAGE__INIT;
         uint8_t body[RAFT_MESSAGE_SIZE];
         Transfer t = {

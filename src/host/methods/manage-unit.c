@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* ManageUnit: dh-etcd.service through systemd's own interface, and nothing but it. With the option
+/* ManageUnit: dh-etcd.service through systemd's own interface; the caller names no unit. With the option
  * "alone": { "cluster": ID, "member": ID }, the only member of a cluster is told to elect itself once it runs. */
 
 #include "manage-unit.h"
