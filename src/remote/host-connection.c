@@ -71,15 +71,12 @@ static HostConnection *connection_alloc(void) {
         return c;
 }
 
-static int start_ssh(HostConnection *c, char *const *command, int *ret_fd) {
-        _cleanup_close_ int ours = -EBADF, theirs = -EBADF, words_in = -EBADF, words_out = -EBADF;
+/* fd becomes its standard input and output, and stays the caller's. */
+static int start_ssh(HostConnection *c, char *const *command, int fd) {
+        _cleanup_close_ int words_in = -EBADF, words_out = -EBADF;
         int pair[2];
         int r;
 
-        if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
-                return -errno;
-        ours = pair[0];
-        theirs = pair[1];
         if (pipe2(pair, O_CLOEXEC) < 0)
                 return -errno;
         words_in = pair[0];
@@ -88,11 +85,10 @@ static int start_ssh(HostConnection *c, char *const *command, int *ret_fd) {
         if (fcntl(words_in, F_SETFL, O_NONBLOCK) < 0)
                 return -errno;
 
-        r = process_spawn(command, theirs, theirs, words_out, &c->ssh);
+        r = process_spawn(command, fd, fd, words_out, &c->ssh);
         if (r < 0)
                 return r;
         c->stderr_fd = TAKE_FD(words_in);
-        *ret_fd = TAKE_FD(ours);
         return 0;
 }
 
@@ -114,24 +110,32 @@ int host_connection_new_local(HostConnection **ret) {
 
 int host_connection_new_ssh(char *const *command, HostConnection **ret) {
         _cleanup_(host_connection_freep) HostConnection *c = connection_alloc();
-        _cleanup_close_ int fd = -EBADF;
+        _cleanup_close_ int ours = -EBADF, theirs = -EBADF;
+        int pair[2];
         int r;
 
         if (!c)
                 return -ENOMEM;
-        r = start_ssh(c, command, &fd);
-        if (r >= 0)
-                r = sd_bus_new(&c->bus);
+        if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
+                return -errno;
+        ours = pair[0];
+        theirs = pair[1];
+
+        r = sd_bus_new(&c->bus);
         if (r >= 0)
                 r = sd_bus_set_description(c->bus, "host");
         if (r >= 0)
-                r = sd_bus_set_fd(c->bus, fd, fd);
+                r = sd_bus_set_fd(c->bus, ours, ours);
         if (r < 0)
                 return r;
-        TAKE_FD(fd); /* the bus closes it */
+        TAKE_FD(ours); /* the bus closes it */
+
+        /* The bus writes as it starts. If ssh had ended by then, that would fail, and ssh's reason would be lost. */
         r = sd_bus_set_bus_client(c->bus, true);
         if (r >= 0)
                 r = sd_bus_start(c->bus);
+        if (r >= 0)
+                r = start_ssh(c, command, theirs);
         if (r < 0)
                 return r;
         *ret = TAKE_PTR(c);

@@ -19,7 +19,7 @@ else
     'etcd-endpoint' : [[], etcd],
     'fs' : [[], basic],
     'grpc' : [['fake-grpc-server.c'], [etcd, libssl]],
-    'host-connection' : [[], remote],
+    'host-connection' : [[], [remote, declare_dependency(link_args : '-Wl,--wrap=sd_bus_start')]],
     'host-history' : [[], txn],
     'installer' : [[], disk],
     'installer-output' : [[], disk],

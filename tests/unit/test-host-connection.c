@@ -10,6 +10,14 @@
 #include "remote/host-client.h"
 #include "remote/host-connection.h"
 
+/* We are slow to begin, as on a busy host: an ssh that was started before has ended by then. */
+int __real_sd_bus_start(sd_bus *bus);
+int __wrap_sd_bus_start(sd_bus *bus);
+int __wrap_sd_bus_start(sd_bus *bus) {
+        usleep(100 * USEC_PER_MSEC);
+        return __real_sd_bus_start(bus);
+}
+
 /* Of all that ssh has said the last line that has a word in it. */
 static void test_last_words(void **state) {
         static const struct {
@@ -39,7 +47,7 @@ static void test_last_words(void **state) {
         }
 }
 
-/* An ssh that says how often it was started, and fails. */
+/* An ssh that says how often it was started, and fails at once. */
 static void test_connect_early(void **state) {
         static const char script[] = "#!/bin/sh\necho >>\"$0.runs\"; echo run $(wc -l <\"$0.runs\") >&2\n";
         char dir[] = "/tmp/test-host-connection-XXXXXX";
