@@ -2,7 +2,7 @@
 #pragma once
 
 /* Named points at which a test makes this process fail, compiled in only with -Dfailpoints=true; nothing of them is in
- * any other build. The engine's are PHASE.STEP.POINT, "run.unpack.applied"; `dhetcd-worker failpoints KIND` lists
+ * any other build. The engine's are PHASE.STEP.POINT, "run.unpack.applied"; `dhetcd-worker failpoints` lists
  * them. Of dhetcdd, which lists them too, they are host.METHOD.POINT, around what it is asked to do to its host,
  * and manager.STATE.POINT, around the writing of a job in that state.
  *

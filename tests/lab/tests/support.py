@@ -72,7 +72,8 @@ def members(lab):
 
 
 class When(threading.Thread):
-    """Does something as soon as the journal of dh1 tells of a step's phase; join() raises what it raised."""
+    """Does something soon after the journal of dh1 tells of a step's phase; done() raises what it raised. The job goes on
+    meanwhile, a second or more on a busy machine: where the result depends on that, use At."""
 
     def __init__(self, lab, step, phase, action, timeout=300):
         super().__init__(daemon=True)
@@ -99,6 +100,32 @@ class When(threading.Thread):
         self.join(30)
         if self.is_alive():
             raise TimeoutError(f"the journal has not told of {self.matches}")
+        if self.error:
+            raise self.error
+
+
+class At(threading.Thread):
+    """Holds the worker of dh1 at a failpoint while it does something; done() raises what it raised."""
+
+    def __init__(self, case, point, action):
+        super().__init__(daemon=True)
+        self.case, self.point, self.action, self.error = case, point, action, None
+        case.wait_at(point)
+        self.start()
+
+    def run(self):
+        try:
+            self.case.wait(f"the worker is at {self.point}", self.case.is_reached, 300)
+            self.action()
+        except Exception as e:  # pylint: disable=broad-exception-caught
+            self.error = e
+        finally:
+            self.case.disarm()
+
+    def done(self):
+        self.join(60)
+        if self.is_alive():
+            raise TimeoutError(f"the worker has not passed {self.point}")
         if self.error:
             raise self.error
 

@@ -9,7 +9,8 @@ from test_rollback import Faults
 
 class RollbackEtcd34(Faults, LabCase):
     slow, sample = 6, 0.07
-    lab_options = {"hosts": 4, "members": 3, "suite": "bookworm", "switches": {"ca": "new"}}
+    lab_options = {"hosts": 4, "members": 3, "suite": "bookworm", "meson_options": ["-Dfailpoints=true"],
+                   "switches": {"ca": "new"}}
 
     def setUp(self):
         self.assertIn("3.4.", self.lab.etcdctl("dh1", "version").stdout)

@@ -7,7 +7,7 @@ import re
 import time
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, STUCK, RealHostCase, When, address, members, states
+from support import CONF, REFUSED, ROLLED_BACK, STUCK, At, RealHostCase, address, members, states
 from dhlab import fingerprint, run
 from dhlab.client import Client
 from dhlab.grpc import field
@@ -372,6 +372,7 @@ class OldConfiguration(ClusterCase):
 class Alarms(ClusterCase):
 
     sample = 0.5
+    lab_options = {**ClusterCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
     def test_full_database(self):
         """The commands that are advised clear it."""
@@ -417,7 +418,7 @@ class Alarms(ClusterCase):
                 client.put(f"/large/{n}", "x" * 50000)
             while size() < 0.93 * quota:
                 client.put(f"/large/{time.monotonic()}", "x" * 50000)
-        filled = When(self.lab, "start", "intent", fill)
+        filled = At(self, "run.start.before-intent", fill)
         told = self.add(address(2))
         filled.done()
         self.assertRegex(told, r"the database has \d MiB, .*compact")
@@ -428,7 +429,7 @@ class Alarms(ClusterCase):
         """From the promotion on it cannot go back; what it needs then is no rescue."""
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=5\nRetryBudgetSec=5\n")
         member = self.first_member()
-        full = When(self.lab, "start", "intent", lambda: self.raise_alarm(member))
+        full = At(self, "run.start.before-intent", lambda: self.raise_alarm(member))
         said = self.add(address(2), expect=STUCK)
         full.done()
         self.assertIn(f"alarm NOSPACE on {address(1)}", said)

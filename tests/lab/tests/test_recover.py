@@ -9,7 +9,7 @@ import threading
 import time
 import unittest
 
-from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, LabCase, When, address, members, states
+from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, At, LabCase, When, address, members, states
 
 from dhlab import cgroup
 
@@ -45,7 +45,7 @@ class Job(threading.Thread):
 
 
 class RecoverCase(LabCase):
-    lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
+    lab_options = {"hosts": 3, "members": 2, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def setUp(self):
         self.before, self.list_before = states(self.lab), members(self.lab)
@@ -76,12 +76,12 @@ class RecoverCase(LabCase):
                 return False
         self.wait("the cluster answers again", same, 60)
 
-    def off_and_on(self, step, phase, fault=None, meanwhile=None):
-        """The job's host loses its power at a step's phase, and comes back; `meanwhile` is called while it is off."""
+    def off_and_on(self, point, fault=None, meanwhile=None):
+        """The job's host loses its power at a failpoint, and comes back; `meanwhile` is called while it is off."""
         if fault:
             self.lab.break_script(*fault)
         try:
-            cut = When(self.lab, step, phase, lambda: self.lab.cut_power("dh1"))
+            cut = At(self, point, lambda: self.lab.cut_power("dh1"))
             job = Job(self)
             cut.done()
             job.end()
@@ -106,7 +106,7 @@ class Recover(RecoverCase):
         """The boot recovers it, not the timer."""
         self.lab.exec("dh1", ["systemctl", "mask", "--now", "dhetcd-recover.timer"])
         try:
-            self.off_and_on("unpack", "intent", meanwhile=self.leave_unfinished)
+            self.off_and_on("run.unpack.applied", meanwhile=self.leave_unfinished)
             self.wait_end("rolled-back")
         finally:
             self.lab.exec("dh1", ["systemctl", "unmask", "dhetcd-recover.timer"])
@@ -127,20 +127,22 @@ class Recover(RecoverCase):
             f"host/{job}/package/dh_etcd_config.tgz.dhetcd-a1B2c3", f"host/{job}/snapshots/started/files")]
 
     def test_1_job_host_off_in_start(self):
-        self.off_and_on("start", "intent")
+        self.off_and_on("run.start.applied")
         self.check_rolled_back()
 
     def test_1_job_host_off_in_undo(self):
-        self.off_and_on("start", "undo", fault=(NEW, "enable_dh_etcd_systemd", "fail"))
+        self.off_and_on("undo.after-intent", fault=(NEW, "enable_dh_etcd_systemd", "fail"))
         self.check_rolled_back()
 
     # The host is shut down in the middle of "systemctl start dhetcd-add@…", which must not hold that up.
     def test_1_job_host_shuts_down(self):
+        self.lab.break_script(NEW, "enable_dh_etcd_systemd", "slow")  # so that the job does not outrun the shutdown
         self.lab.exec("dh1", ["systemctl", "start", "--no-block", f"dhetcd-add@{address(3)}"])
         down = When(self.lab, "start", "intent", lambda: self.lab.exec("dh1", [
             "systemctl", "start", "--no-block", "--job-mode=replace-irreversibly", "poweroff.target"]))
         down.done()
         self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 30)
+        self.lab.fix(NEW, "enable_dh_etcd_systemd")
         self.lab.boot("dh1")
         self.check_rolled_back()
         job, says = self.newest_job()["job"], self.lab.exec("dh1", [
@@ -220,10 +222,11 @@ class Recover(RecoverCase):
     def test_4_new_host_back_in_time(self):
         def off():
             self.lab.cut_power(NEW)
+            self.disarm()
             time.sleep(6)
             self.lab.boot(NEW)
         self.lab.break_script(NEW, "config_packager.unpackage-client", "fail")
-        cut = When(self.lab, "unpack", "undo", off)
+        cut = At(self, "undo.after-intent", off)
         self.add(address(3), expect=ROLLED_BACK)
         cut.done()
         self.lab.fix(NEW, "config_packager.unpackage-client")
@@ -238,20 +241,20 @@ class Recover(RecoverCase):
         self.assertIn("ActiveState=active", own)
         self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")
         try:
-            self.back_much_later("dh2", "start", "undo", "rolled-back", "The quorum is lost: 1 of 2 members answer",
+            self.back_much_later("dh2", "undo.after-intent", "rolled-back", "The quorum is lost: 1 of 2 members answer",
                                  f"Bring {address(2)} back")
         finally:
             self.lab.fix(NEW, "enable_dh_etcd_systemd")
         self.assert_unchanged(self.before, self.list_before)
 
-    def back_much_later(self, host, step, phase, end, *advice):
+    def back_much_later(self, host, point, end, *advice):
         """The job gives up waiting for the host; the timer tries it, every 3 s instead of 5 minutes."""
         # Not less than ARP's 3 s: else ssh says now that, now this.
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\nRetryBudgetSec=2\n[ssh]\nConnectTimeoutSec=5\n")
         self.lab.write("dh1", NOTIFY, "[Service]\nType=oneshot\nExecStart=sh -c 'dhetcd show --json=short %i >>/run/notified'\n")
         self.set_timer("[Timer]\nOnCalendar=\nOnCalendar=*:*:0/3\nAccuracySec=100ms\n")
         time.sleep(7)  # the timer passes while nothing is open, and must not stop at that
-        cut = When(self.lab, step, phase, lambda: self.lab.cut_power(host))
+        cut = At(self, point, lambda: self.lab.cut_power(host))
         output = self.add(address(3), expect=STUCK)
         cut.done()
         job = self.newest_job()["job"]
@@ -351,7 +354,7 @@ class Recover(RecoverCase):
 
     # After the promotion the way is forward. The last test: the lab has a member more.
     def test_9_job_host_off_after_promotion(self):
-        self.off_and_on("promote", "done")
+        self.off_and_on("run.promote.after-commit")
         self.wait_end("succeeded")
         self.assert_voters(3)
         self.assert_configs(3)
@@ -390,17 +393,17 @@ class Pruning(RecoverCase):
 class HostGone(RecoverCase):
     """A host dies in the middle of a job: it holds up nobody, and is brought to the same end should it return."""
 
-    slow = 1
+    slow = 2
     lab_options = {**RecoverCase.lab_options, "hosts": 4}
 
     def setUp(self):
         super().setUp()
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
 
-    def add_and_cut(self, node, step, host, expect):
+    def add_and_cut(self, node, point, host, expect, options=()):
         """Its output, and the job."""
-        cut = When(self.lab, step, "intent", lambda: self.lab.cut_power(host))
-        said = self.add(address(node), expect=expect)
+        cut = At(self, point, lambda: self.lab.cut_power(host))
+        said = self.add(address(node), expect=expect, options=options)
         cut.done()
         return said, self.newest_job()["job"]
 
@@ -423,7 +426,7 @@ class HostGone(RecoverCase):
         self.before, self.list_before = states(self.lab), members(self.lab)
 
     def test_1_new_node(self):
-        said, _ = self.add_and_cut(3, "unpack", NEW, ROLLED_BACK)
+        said, _ = self.add_and_cut(3, "run.unpack.after-intent", NEW, ROLLED_BACK)
         self.assertIn(f"{address(3)} does not answer", said)
         self.add(address(4))
         self.boot_and_follow(NEW)
@@ -434,7 +437,7 @@ class HostGone(RecoverCase):
     def test_2_old_member(self):
         """Its operator decides, with the command that the message names."""
         self.need_dh4()
-        said, job = self.add_and_cut(3, "unpack", "dh4", STUCK)
+        said, job = self.add_and_cut(3, "run.unpack.after-intent", "dh4", STUCK)
         command = re.search(r"dhetcd recover --without=\S+ [0-9a-f]{8}", said)
         self.assertTrue(command, said)
         for wrong, why in ((address(2), "answers, and is not left out"), ("192.0.2.1", "is no other host of job")):
@@ -450,7 +453,7 @@ class HostGone(RecoverCase):
     def test_3_new_node_with_a_vote(self):
         """The job cannot go back any more, and says what is missing."""
         self.need_dh4()
-        said, _ = self.add_and_cut(3, "finish", NEW, REFUSED)
+        said, _ = self.add_and_cut(3, "forward.finish.after-intent", NEW, REFUSED)
         command = re.search(r"dhetcd remove (\S+)", said)
         self.assertTrue(command, said)
         self.assertEqual(command.group(1), address(3))
@@ -465,7 +468,6 @@ class HostReturns(RecoverCase):
     """A new voter was left out of "finish", and returns before its job has ended."""
 
     slow, sample = 1, 0.5
-    lab_options = {**RecoverCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
     def lose_and_boot(self, at="forward.verify.applied"):
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
@@ -505,8 +507,6 @@ class HostReturns(RecoverCase):
 
 class CutShort(RecoverCase):
     """Something dies at a point that no test could hit by luck."""
-
-    lab_options = {**RecoverCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
     def test_undo_on_another_disk(self):
         """config.yaml, which named the data, is gone already when the undo begins once more."""

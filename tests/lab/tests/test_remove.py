@@ -4,12 +4,12 @@
 import json
 import unittest
 
-from support import BUSY, REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, When, address, members, states
+from support import BUSY, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, members, states
 
 
 class Remove(LabCase):
     slow = 1
-    lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "same"}}
+    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def remove(self, node, expect=SUCCEEDED):
         done = self.dhetcd("remove", "--yes", address(node))
@@ -85,7 +85,7 @@ class Remove(LabCase):
 
     def test_3_off_after_it_has_left(self):
         """The host of the removed member holds up nothing."""
-        off = When(self.lab, "finish", "intent", lambda: self.lab.cut_power("dh3"))
+        off = At(self, "forward.finish.before-intent", lambda: self.lab.cut_power("dh3"))
         said = self.remove(3)
         off.done()
         self.assertIn("should it return, it is brought to the same end", said)

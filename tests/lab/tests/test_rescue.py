@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import SUCCEEDED, CONF, FAILPOINTS, REFUSED, ROLLED_BACK, STUCK, LabCase, When, address
+from support import SUCCEEDED, CONF, FAILPOINTS, REFUSED, ROLLED_BACK, STUCK, At, LabCase, When, address
 
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 YES = "--yes-i-lose-quorum"
@@ -116,20 +116,20 @@ class Rescue(RescueCase):
                 self.assertIn(word, output)
             self.assertEqual(self.files(), before)
 
-            killed = self.kill_at("rescue-config", "intent")
+            killed = self.kill_at("run.rescue-config.after-intent")
             self.assertEqual(self.rescue_result(killed), ROLLED_BACK)
             self.assertEqual(self.files(), before)
             self.assert_running()
 
-            killed = self.kill_at("rescue-release", "intent")
+            killed = self.kill_at("forward.rescue-release.after-intent")
             self.assertEqual(self.rescue_result(killed), SUCCEEDED)
             self.rescued_by("\n".join(str(e["MESSAGE"]) for e in self.journal(self.newest_job()["job"])))
         print(f"\nrescued from its own data: {writer.check(expect_writes=50)}")
         self.bring_dh2_back()
         self.assert_nothing_left()
 
-    def kill_at(self, step, phase):
-        return When(self.lab, step, phase, lambda: self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"]))
+    def kill_at(self, point):
+        return At(self, point, lambda: self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"]))
 
     def rescue_result(self, killed):
         code = self.dhetcd("rescue", YES, timeout=300).returncode
@@ -181,13 +181,7 @@ class Rescue(RescueCase):
         self.boot_without_etcd("dh2")
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=20\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
-        self.wait_at("forward.finish.after-intent")
-
-        def lose_new_voter():
-            self.wait("the job waits after the promotion", self.is_reached, 20)
-            self.lab.cut_power("dh2")
-            self.disarm()
-        event = When(self.lab, "promote", "done", lose_new_voter, timeout=300)
+        event = At(self, "forward.finish.after-intent", lambda: self.lab.cut_power("dh2"))
         output = self.add(address(2), expect=STUCK, options=["--move-data-aside"], timeout=900)
         event.done()
         stuck = self.newest_job()
@@ -208,8 +202,8 @@ class Rescue(RescueCase):
         """Before the start it goes back at boot, after it forward; in between no boot starts etcd on half of it."""
         self.lose_dh2()
         before = self.files()
-        for step, phase, state in (("rescue-data", "intent", "rolled-back"), ("rescue-release", "intent", "succeeded")):
-            event = When(self.lab, step, phase, lambda: self.lab.cut_power("dh1"))
+        for point, state in (("run.rescue-data.applied", "rolled-back"), ("forward.rescue-release.after-intent", "succeeded")):
+            event = At(self, point, lambda: self.lab.cut_power("dh1"))
             self.dhetcd("rescue", YES)
             event.done()
             self.lab.boot("dh1", wait=False)

@@ -5,7 +5,7 @@ restarted for it."""
 import time
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, LabCase, When, address, members, states
+from support import CONF, REFUSED, ROLLED_BACK, At, LabCase, When, address, members, states
 
 MEMBERS, NEW = ("dh1", "dh2", "dh3"), "dh4"
 
@@ -145,7 +145,7 @@ class Faults:
             self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"])
             self.lab.exec("dh3", ["mkdir", "-p", state])
             self.lab.exec("dh3", ["mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", state])
-            events.append(When(self.lab, "unpack", "intent", fill))
+            events.append(At(self, "run.unpack.before-intent", fill))
             events.append(When(self.lab, "unpack", "undo", lambda: self.lab.exec("dh3", ["rm", f"{state}/filler"])))
 
         def fix():
@@ -160,7 +160,7 @@ class Faults:
         events = []
 
         def inject():
-            events.append(When(self.lab, "unpack", "intent", lambda: self.lab.cut_link(NEW)))
+            events.append(At(self, "run.unpack.before-intent", lambda: self.lab.cut_link(NEW)))
             events.append(When(self.lab, "unpack", "undo", lambda: self.lab.fix_link(NEW)))
         self.check_undone("unpack", inject, lambda: [e.done() for e in events])
 
@@ -206,7 +206,7 @@ class Faults:
         self.remove_learner()
 
         def inject():
-            events.append(When(self.lab, "lock", "done", self.add_foreign_learner))
+            events.append(At(self, "run.backup.before-intent", self.add_foreign_learner))
             events.append(When(self.lab, step, "failed", self.remove_learner))
         self.check_undone(step, inject, lambda: [e.done() for e in events])
 
@@ -234,8 +234,8 @@ class Faults:
         slow = "/run/systemd/system/dh-etcd.service.d/slow.conf"
         self.lab.write("dh3", slow, "[Service]\nExecStopPost=/bin/sleep 4\n")
         self.lab.exec("dh3", ["systemctl", "daemon-reload"])
-        restart = When(self.lab, "preflight", "done",
-                       lambda: self.lab.exec("dh3", ["systemctl", "--no-block", "restart", "dh-etcd"]))
+        restart = At(self, "run.lock.before-intent",
+                     lambda: self.lab.exec("dh3", ["systemctl", "--no-block", "restart", "dh-etcd"]))
         self.test_08_start_fails()
         restart.done()
         self.lab.exec("dh3", ["sh", "-c", f"rm {slow}; systemctl daemon-reload; systemctl is-active dh-etcd"])
@@ -251,7 +251,7 @@ class Faults:
             self.lab.exec("dh3", ["sh", "-ec", "; ".join(["systemctl stop dhetcdd", *steps])])
             self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")
             fill = ["dd", "if=/dev/zero", f"of={small}/filler", "bs=1k"]
-            filled.append(When(self.lab, "unpack", "done", lambda: self.lab.exec("dh3", fill, check=False)))
+            filled.append(At(self, "run.unpack.applied", lambda: self.lab.exec("dh3", fill, check=False)))
 
         def fix():
             filled[0].done()
@@ -284,7 +284,7 @@ class Faults:
             events.append(self.look(data))
 
         def inject():
-            events.append(When(self.lab, "lock", "done", fill))
+            events.append(At(self, "run.backup.before-intent", fill))
 
         def fix():
             events[0].done()
@@ -387,7 +387,8 @@ class Faults:
 
 class RollbackNewCA(Faults, LabCase):
     slow, shares = 4, "rollback"
-    lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "new", "client_auth": "cert"}}
+    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
+                   "switches": {"ca": "new", "client_auth": "cert"}}
 
     @classmethod
     def new_lab(cls):
@@ -397,7 +398,7 @@ class RollbackNewCA(Faults, LabCase):
 
 class RollbackSameCA(Faults, LabCase):
     slow, shares = 3, "rollback"
-    lab_options = {"hosts": 4, "members": 3,
+    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "same", "latest": "absolute", "id_length": 8, "data_dir": "full"}}
 
 

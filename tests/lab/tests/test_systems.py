@@ -23,9 +23,11 @@ class System:
         systemd has read its unit anew."""
         before, list_before = states(self.lab), members(self.lab)
         kill = ["sh", "-c", "systemctl daemon-reload && pkill -KILL -x dhetcd-worker"]
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "slow")  # so that the job does not outrun the crash
         crash = When(self.lab, "add-learner", "done", lambda: self.lab.exec("dh1", kill))
         self.add(address(2), address(3), expect=ROLLED_BACK)
         crash.done()
+        self.lab.fix("dh2")
         self.assert_unchanged(before, list_before)
 
     def test_3_grows(self):
