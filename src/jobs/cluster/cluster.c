@@ -271,9 +271,8 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, char **rete
                 if (r != 0)
                         return r < 0 ? fail(reterr, r, "%s", error_text(why, r)) : 0;
                 if (now_boot() >= deadline)
-                        return fail(reterr, -ETIMEDOUT,
-                                    "%s has not rejoined the cluster %" PRIu64 " s after its restart: %s", h->address,
-                                    timeout / USEC_PER_SEC, error_text(why, -ETIMEDOUT));
+                        return fail(reterr, -ETIMEDOUT, "%s has not caught up with the leader within %" PRIu64 " s: %s",
+                                    h->address, timeout / USEC_PER_SEC, error_text(why, -ETIMEDOUT));
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

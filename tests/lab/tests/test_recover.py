@@ -463,6 +463,18 @@ class HostGone(RecoverCase):
         self.assertEqual(self.lab.exec(NEW, ["systemctl", "is-enabled", "dh-etcd"], check=False).stdout, "disabled\n")
         self.assert_voters(3)
 
+    def test_4_new_voter_in_verify(self):
+        """Nobody has restarted it, and the message does not say so; the job ends when it is back."""
+        self.need_dh4()
+        self.lab.write("dh1", CONF, "[job]\nStepTimeoutSec=15\n[recover]\nBudgetSec=4\n[ssh]\nConnectTimeoutSec=5\n")
+        said, job = self.add_and_cut(3, "forward.verify.after-intent", NEW, STUCK, options=["--move-data-aside"])
+        self.assertIn(f"{address(3)} has not caught up with the leader within 15 s", said)
+        self.lab.boot(NEW)
+        self.lab.wait_healthy(4)
+        done = self.dhetcd("recover", job)
+        self.assertEqual(self.job(job)["state"], "succeeded", done.stdout + done.stderr)
+        self.assert_voters(4)
+
 
 class HostReturns(RecoverCase):
     """A new voter was left out of "finish", and returns before its job has ended."""
