@@ -100,7 +100,11 @@ class Addition:
 class Pair(Addition):
     """A cluster of one grows to three by one job: the steps that are done for each node."""
 
-    shapes, steps = {"pair": lambda name: Adding(name, faults.ADDING, 3, adds=2)}, points.PAIR
+    steps = points.PAIR
+    shapes = {
+        "pair": lambda name: Adding(name, faults.ADDING, 3, adds=2),
+        "alone": lambda name: Adding(name, faults.ADDING, 3, ca="new", adds=2),  # the only member is restarted
+    }
 
     @staticmethod
     def declared(lab):
