@@ -71,63 +71,66 @@ def members(lab):
             for m in lab.members()["members"]}
 
 
-class When(threading.Thread):
-    """Does something soon after the journal of dh1 tells of a step's phase; done() raises what it raised. The job goes on
-    meanwhile, a second or more on a busy machine: where the result depends on that, use At."""
+class Fault(threading.Thread):
+    """Waits beside a test for its `moment`, and acts then: inject() does both. done() raises what it raised."""
 
-    def __init__(self, lab, step, phase, action, timeout=300):
+    WAIT_SECONDS = 300
+
+    def __init__(self, moment, action):
         super().__init__(daemon=True)
-        self.lab, self.matches, self.action = lab, [f"DHETCD_STEP={step}", f"DHETCD_PHASE={phase}"], action
-        self.deadline, self.error = time.monotonic() + timeout, None
-        self.since = f"@{time.time():.6f}"
+        self.moment, self.action, self.error = moment, action, None
         self.start()
-
-    def told(self):
-        return self.lab.exec("dh1", ["journalctl", "--no-pager", "-q", "-n", "1", "--since", self.since, "-o", "cat",
-                                     *self.matches]).stdout
 
     def run(self):
         try:
-            while not self.told():
-                if time.monotonic() > self.deadline:
-                    raise TimeoutError(f"the journal never told of {self.matches}")
-                time.sleep(0.05)
-            self.action()
+            self.inject()
         except Exception as e:  # pylint: disable=broad-exception-caught
             self.error = e
 
     def done(self):
         self.join(30)
         if self.is_alive():
-            raise TimeoutError(f"the journal has not told of {self.matches}")
+            raise TimeoutError(f"not done: what is to happen when {self.moment}")
         if self.error:
             raise self.error
 
 
-class At(threading.Thread):
-    """Holds the worker of dh1 at a failpoint while it does something; done() raises what it raised."""
+class When(Fault):
+    """Does something soon after the journal of dh1 tells of a step's phase. The job goes on meanwhile, a second or more on a
+    busy machine: where the result depends on that, use At."""
+
+    def __init__(self, lab, step, phase, action):
+        self.lab, self.matches = lab, [f"DHETCD_STEP={step}", f"DHETCD_PHASE={phase}"]
+        self.since = f"@{time.time():.6f}"
+        super().__init__(f"the journal tells of {self.matches}", action)
+
+    def told(self):
+        return self.lab.exec("dh1", ["journalctl", "--no-pager", "-q", "-n", "1", "--since", self.since, "-o", "cat",
+                                     *self.matches]).stdout
+
+    def inject(self):
+        deadline = time.monotonic() + self.WAIT_SECONDS
+        while not self.told():
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"the journal never told of {self.matches}")
+            time.sleep(0.05)
+        self.action()
+
+
+class At(Fault):
+    """Holds the worker of dh1 at a failpoint while it does something."""
 
     def __init__(self, case, point, action):
-        super().__init__(daemon=True)
-        self.case, self.point, self.action, self.error = case, point, action, None
+        self.case = case
         case.wait_at(point)
-        self.start()
+        super().__init__(f"the worker is at {point}", action)
 
-    def run(self):
+    def inject(self):
         try:
-            self.case.wait(f"the worker is at {self.point}", self.case.is_reached, 300)
+            self.case.wait(self.moment, self.case.is_reached, self.WAIT_SECONDS)
             self.action()
-        except Exception as e:  # pylint: disable=broad-exception-caught
-            self.error = e
         finally:
             self.case.disarm()
-
-    def done(self):
-        self.join(60)
-        if self.is_alive():
-            raise TimeoutError(f"the worker has not passed {self.point}")
-        if self.error:
-            raise self.error
 
 
 class LabCase(unittest.TestCase):
