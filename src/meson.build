@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 subdir('basic')
 subdir('txn')
-subdir('vendor')
+subdir('deephaven')
 subdir('disk')
 subdir('bus')
 subdir('remote')

@@ -11,7 +11,7 @@
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 static bool is_below(const char *path, const char *dir) {
         size_t n = strlen(dir);

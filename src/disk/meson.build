@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# What jobs change on a host, where it is, and whose. May use basic and vendor.
+# What jobs change on a host, where it is, and whose. May use basic and deephaven.
 disk = declare_dependency(
   link_with : static_library('disk',
     'add-timer.c', 'data-directory.c', 'data-fill.c', 'data-owner.c', 'data-path.c', 'data-place.c', 'lock-file.c',
     'own-address.c', 'roots.c',
     include_directories : src_inc,
-    dependencies : vendor),
-  dependencies : vendor)
+    dependencies : deephaven),
+  dependencies : deephaven)

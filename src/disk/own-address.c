@@ -4,7 +4,7 @@
 
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 json_t *host_addresses(void) {
         _cleanup_strv_ char **all = NULL;

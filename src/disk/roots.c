@@ -14,7 +14,7 @@
 #include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define UNIT_DIR "/etc/systemd/system/"
 #define OBSTACLES_MAX 20U

@@ -9,8 +9,8 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "request.h"
-#include "vendor/authorities.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/authorities.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define EDITS_MAX 16U
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # dhetcd-host: what a host does to itself. Each method is a function NAME_run(), mostly in a file of its own. May use basic,
-# bus, disk, vendor, and of txn the snapshots.
+# bus, disk, deephaven, and of txn the snapshots.
 host_request = declare_dependency(
   link_with : static_library('host-request', 'request.c',
     include_directories : src_inc,

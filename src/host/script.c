@@ -17,7 +17,7 @@
 #include "disk/roots.h"
 #include "request.h"
 #include "txn/snapshot.h"
-#include "vendor/vendor-scripts.h"
+#include "deephaven/vendor-scripts.h"
 
 #define LOGS "-/var/log/deephaven"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* systemd ends the script by itself; this is for a systemd that does not */

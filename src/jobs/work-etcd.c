@@ -5,7 +5,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/untrusted-path.h"
-#include "vendor/authorities.h"
+#include "deephaven/authorities.h"
 #include "work.h"
 
 #define SECRET_SIZE_MAX 4096U

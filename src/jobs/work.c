@@ -9,7 +9,7 @@
 #include "basic/files/json-file.h"
 #include "bus/host-state.h"
 #include "steps.h"
-#include "vendor/authorities.h"
+#include "deephaven/authorities.h"
 
 /* job.json or plan.json. */
 static int read_own(const char *path, json_t **ret, char **reterr) {

@@ -12,7 +12,7 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define INTERVAL_NSEC 20000000
 #define REFUSALS_MAX 3U /* a member that is just stopping may fail in any way */

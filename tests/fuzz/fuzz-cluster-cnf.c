@@ -5,7 +5,7 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
-#include "vendor/cluster-cnf.h"
+#include "deephaven/cluster-cnf.h"
 
 /* What is there parses, and is the same bytes again. */
 static ClusterCnf *parse(const char *text, size_t size) {

@@ -5,8 +5,8 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
-#include "vendor/yaml/config-yaml-document.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml-document.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define CLUSTER "etcd-1=https://10.128.1.149:2380,etcd-2=https://10.128.1.150:2380"
 #define FORCE "force-new-cluster"

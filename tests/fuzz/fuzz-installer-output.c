@@ -5,7 +5,7 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
-#include "vendor/installer-output.h"
+#include "deephaven/installer-output.h"
 
 static void add_line(InstallerOutput *output, const char *text, size_t size) {
         _cleanup_free_ char *line = installer_line_clean(text, size), *again = NULL;

@@ -8,9 +8,9 @@
 #include <archive.h>
 
 #include "basic/string-util.h"
-#include "vendor/authorities.h"
-#include "vendor/package-archive.h"
-#include "vendor/package.h"
+#include "deephaven/authorities.h"
+#include "deephaven/package-archive.h"
+#include "deephaven/package.h"
 
 #define BLOCK_SIZE 512U
 #define TAR_SIZE_MAX (1024U * 1024U)

@@ -13,7 +13,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "vendor/authorities.h"
+#include "deephaven/authorities.h"
 
 static char dir[] = "/tmp/test-authorities-XXXXXX";
 static char *ca_old, *ca_new, *ca_v1, *leaf, *leaf_key, *other_key, *encrypted_key;

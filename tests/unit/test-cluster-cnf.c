@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "basic/string-util.h"
-#include "vendor/cluster-cnf.h"
+#include "deephaven/cluster-cnf.h"
 
 #define ONE "DH_NODE_1_ADDRESS=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\n"
 

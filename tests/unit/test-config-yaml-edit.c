@@ -10,7 +10,7 @@
 
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define BOM "\xEF\xBB\xBF"
 #define FORCE "force-new-cluster: true"

@@ -6,7 +6,7 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define BOM "\xEF\xBB\xBF"
 #define NAMES "a=https://1:2380,b=https://2:2380"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "basic/string-util.h"
-#include "vendor/installer-output.h"
+#include "deephaven/installer-output.h"
 
 #define FAILED "FAILED: etcd_configure.sh.setup_check: the etcd servers are not those of config.yaml"
 

@@ -15,7 +15,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "vendor/package.h"
+#include "deephaven/package.h"
 
 #define MTIME 1700000000
 #define CLUSTER "etcd-1=https://10.128.1.149:2380,etcd-2=https://10.128.1.150:2380"

@@ -9,7 +9,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "vendor/unpacked.h"
+#include "deephaven/unpacked.h"
 
 #define ETCD 1234U
 

@@ -12,7 +12,7 @@
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "basic/files/untrusted-path.h"
-#include "vendor/authorities.h"
+#include "deephaven/authorities.h"
 #include "disk/data-directory.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"

@@ -11,7 +11,7 @@
 #include "basic/text-diff.h"
 #include "cli/cli.h"
 #include "cli/table.h"
-#include "vendor/cluster-cnf.h"
+#include "deephaven/cluster-cnf.h"
 
 #define BACKUP_TRIES 10U
 

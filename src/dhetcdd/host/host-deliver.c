@@ -5,7 +5,7 @@
 #include "basic/files/fs.h"
 #include "host-operation.h"
 #include "host/request.h"
-#include "vendor/package.h"
+#include "deephaven/package.h"
 
 int host_do_deliver(HostOperation *op) {
         const char *text = host_operation_string(op, "package"), *digest = host_operation_string(op, "digest");

@@ -18,9 +18,9 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "host/edit-config.h"
-#include "vendor/authorities.h"
-#include "vendor/package-archive.h"
-#include "vendor/package.h"
+#include "deephaven/authorities.h"
+#include "deephaven/package-archive.h"
+#include "deephaven/package.h"
 
 #define CLIENT_PREFIX "dh-etcd/client/"
 #define SEPARATORS ", \t\r\n"

@@ -26,9 +26,9 @@
 #include "disk/lock-file.h"
 #include "disk/own-address.h"
 #include "disk/roots.h"
-#include "vendor/authorities.h"
-#include "vendor/vendor-scripts.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/authorities.h"
+#include "deephaven/vendor-scripts.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define PROC_NET_SIZE_MAX (8U * 1024U * 1024U)
 #define DIRECTORIES_MAX 256U

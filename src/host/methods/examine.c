@@ -16,8 +16,8 @@
 #include "bus/names.h"
 #include "disk/data-owner.h"
 #include "host/method.h"
-#include "vendor/authorities.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/authorities.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define JOURNAL_LINES 300U
 #define JOURNAL_USEC (24 * 3600 * USEC_PER_SEC)

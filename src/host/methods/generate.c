@@ -13,8 +13,8 @@
 #include "host/edit-config.h"
 #include "host/request.h"
 #include "host/script.h"
-#include "vendor/authorities.h"
-#include "vendor/package.h"
+#include "deephaven/authorities.h"
+#include "deephaven/package.h"
 
 #define SERVERS_MAX 64U
 

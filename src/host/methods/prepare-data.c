@@ -18,7 +18,7 @@
 #include "disk/data-path.h"
 #include "host/method.h"
 #include "host/places.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 /* ---- preparing ---- */
 

@@ -15,7 +15,7 @@
 #include "host/places.h"
 #include "host/request.h"
 #include "txn/snapshot.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define STABLE_TIMEOUT (20 * USEC_PER_SEC)
 #define STABLE_POLL_NSEC 200000000

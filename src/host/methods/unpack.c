@@ -10,9 +10,9 @@
 #include "host/edit-config.h"
 #include "host/request.h"
 #include "host/script.h"
-#include "vendor/package.h"
-#include "vendor/unpacked.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/package.h"
+#include "deephaven/unpacked.h"
+#include "deephaven/yaml/config-yaml.h"
 
 static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, char **reterr) {
         _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir);

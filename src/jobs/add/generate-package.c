@@ -7,8 +7,8 @@
 #include "basic/files/fs.h"
 #include "jobs/hosts.h"
 #include "jobs/steps.h"
-#include "vendor/authorities.h"
-#include "vendor/package.h"
+#include "deephaven/authorities.h"
+#include "deephaven/package.h"
 
 static char *generated_path(const Work *w) {
         return format("%s/%s/package/dh_etcd_config.tgz", DHETCD_HOST_DIR, w->job);

@@ -8,8 +8,8 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/hosts.h"
 #include "jobs/steps.h"
-#include "vendor/authorities.h"
-#include "vendor/package.h"
+#include "deephaven/authorities.h"
+#include "deephaven/package.h"
 
 static int read_authorities(Work *w, char **ret, char **reterr) {
         _cleanup_(package_info_freep) PackageInfo *package = NULL;

@@ -12,7 +12,7 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/hosts.h"
 #include "jobs/steps.h"
-#include "vendor/package.h"
+#include "deephaven/package.h"
 
 static int deliver(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *path = work_package_path(w), *data = NULL;

@@ -6,7 +6,7 @@
 #include "basic/error.h"
 #include "doctor.h"
 #include "jobs/cluster/cluster.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define HOSTS_MAX 32U
 

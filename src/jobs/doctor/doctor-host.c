@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "doctor.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define USEC_PER_DAY (24 * 3600 * USEC_PER_SEC)
 

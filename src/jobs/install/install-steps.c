@@ -11,8 +11,8 @@
 #include "bus/names.h"
 #include "jobs/hosts.h"
 #include "jobs/steps.h"
-#include "vendor/cluster-cnf.h"
-#include "vendor/installer.h"
+#include "deephaven/cluster-cnf.h"
+#include "deephaven/installer.h"
 
 #define COMPLETE "installer-complete" /* a note in the log: it has run to its end */
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "jobs/work.h"
-#include "vendor/installer-output.h"
+#include "deephaven/installer-output.h"
 
 /* One program of the installer, as the owner of its folder. Nobody here knows what it does: it changes this host and
  * others, by ssh and sudo, and so runs in no sandbox. It ends with its worker. */

@@ -8,7 +8,7 @@
 #include "basic/files/fs.h"
 #include "basic/files/untrusted-path.h"
 #include "preflight.h"
-#include "vendor/authorities.h"
+#include "deephaven/authorities.h"
 
 #define ENDPOINTS_SIZE_MAX 8192U
 

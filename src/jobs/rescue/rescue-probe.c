@@ -11,7 +11,7 @@
 #include "jobs/preflight/preflight.h"
 #include "jobs/steps.h"
 #include "rescue.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define DISK_MARGIN ((uint64_t) 192 << 20) /* etcd makes a log file of 64 MiB before it needs it, and one more */
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # What the vendor's files say, and edits of them. May use basic.
-vendor = declare_dependency(
-  link_with : static_library('vendor',
+deephaven = declare_dependency(
+  link_with : static_library('deephaven',
     'authorities.c', 'cluster-cnf-edit.c', 'cluster-cnf.c', 'installer-output.c', 'installer.c', 'package-archive.c',
     'package-check.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',

@@ -13,7 +13,7 @@
 #include "basic/string-util.h"
 #include "package-archive.h"
 #include "package-check.h"
-#include "vendor/yaml/config-yaml.h"
+#include "deephaven/yaml/config-yaml.h"
 
 #define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define PASSWORD_SIZE_MAX 4096U
