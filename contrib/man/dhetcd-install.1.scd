@@ -6,15 +6,15 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] *cnf* *show*|*check*|*add* [_HOST_...]++
+*dhetcd* [OPTION...] *cnf* *show*|*check*|*add*|*remove* [_HOST_...]++
 *dhetcd* [OPTION...] *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]++
 *dhetcd* [OPTION...] *grow* *--installer-dir=*_DIR_ _NODE_...
 
 # VERBS
 
 *cnf show*, *cnf check*
-	Show the nodes of the installer's _cluster.cnf_ and their roles, or only what is wrong with it: a _DH_NODE_n__ key that is
-	there twice, gaps in _n_, roles that are neither true nor false, values that do not end in their line. The exit code of
+	Show the nodes of the installer's _cluster.cnf_ with their roles and addresses, or only what is wrong with it: a _DH_NODE_n__ key that is
+	there twice, gaps in _n_, roles that are neither true nor false, values that do not end in their line, and what is listed under CLUSTER.CNF. The exit code of
 	*check* is 1 where something is an error. The file is _/etc/sysconfig/deephaven/cluster.cnf_; see *--file=* and
 	*--installer-dir=*. Done as the user who runs it; nothing in the file is ever run.
 
@@ -26,8 +26,15 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	*check* finds an error, or a _HOST_ is an etcd node in it already. Without _HOST_ only the generated part is dropped, so
 	that the installer's jar can be run again.
 
-	How a node names its host is not documented: it is taken from the nodes that are there, the one key besides roles that
-	each of them has with a value of its own. Where that is not clear, give it with *--host-key=*.
+	_HOST_ is a host name, an address, or _NAME_=_ADDRESS_. A new node gets a _NAME_: for an address, the name that resolves to it
+	on this host. An address without a name is its own _NAME_; it is refused if the file has a _DH_DOMAIN_ROOT_, or a node
+	that does not resolve and may be this one. _INSTALLER_ROUTE_ is written where the name does not lead to the address, or where the first
+	node has one. _NAME_=_ADDRESS_ also gives that route to a node of the file whose name does not resolve.
+
+*cnf remove* [*--all-roles*] _HOST_...
+	After *dhetcd remove*, *replace* or *rescue*: drop the generated part, and make each _HOST_ cease to be an etcd node. A node with other roles gets
+	_ROLE_ETCD=false_. Any other node, and with *--all-roles* every one, loses its lines, and the nodes after it move up by one number;
+	comments stay. The diff and the old file are as with *cnf add*. Refused where _HOST_ is not an etcd node of the file, or is the last.
 
 *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]
 	Steps 2 and 8 of the vendor's page: run the installer's jar, where _cluster.cnf_ lacks what it generates, and
@@ -45,6 +52,27 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	stays. Where _cluster.cnf_ names its hosts by name, or *cnf add* could not find out how, enter the new nodes first: it is left as it is, with
 	a warning. Where the installer fails, the job has *failed*; nodes that are members by then stay members. The options of *add* hold. For roles of the new nodes run *cnf add* with *--role=* first. polkit asks for *org.dhetcd1.install* alone, which
 	names the nodes: who may have the installer change every host may have them added.
+
+# CLUSTER.CNF
+
+A node is identified by these keys, as the vendor documents them:
+
+_DH_NODE_n_NAME_
+	Required. Free text where there is a _HOST_.
+
+_DH_NODE_n_HOST_
+	The host name; by default the _NAME_. It is looked up with _DH_DOMAIN_ROOT_ appended, and otherwise as it is.
+
+_DH_NODE_n_INSTALLER_ROUTE_
+	The name or address for the installer's ssh.
+
+A node is the etcd member that has one of the addresses which these resolve to. _DH_NODE_n_ADDRESS_ is read too. In a file without any
+_NAME_, new nodes get the one key besides roles that each node has with a value of its own, or that of *--host-key=*.
+
+The installer reads the file both as Java properties and with bash. These are errors, each reported with its line: a byte order mark,
+CRLF outside comments, and, in a node's key, _export_, single or typographic quotes, lower case and spaces around "=". For the first three the message has
+the *sed*(1) command that corrects the file. A comment behind a node's value, _export_ before another key and a missing _NAME_ are
+warnings. The file may have 1 MiB, 5000 lines and 999 nodes.
 
 # SEE ALSO
 

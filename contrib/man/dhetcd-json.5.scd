@@ -50,9 +50,9 @@ then there may be none.
 	An object with *host*, *changed* (whether it was not so before) and *keys* that are trusted now, each with *type* and
 	*fingerprint*. *trust --list*: an array of objects with *host*, *type*, *fingerprint*, *is* and *file*.
 
-*cnf show*, *cnf check*, *cnf add*
+*cnf show*, *cnf check*, *cnf add* and *cnf remove*
 	An object with *path*, *nodes*, *host_key*, *generated* and *findings*; an array of the findings; an object with *path*, *changed*, *diff*
-	and *backup*.
+	and *backup*. A node has *n*, *name*, *host*, *route*, *etcd*, *roles*, *addresses*, and the reason in *unresolved* where it has none.
 
 # SEE ALSO
 

@@ -238,8 +238,8 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 *trust --list*; *trust --remove* _HOST_
 	List the keys of both files; forget the pinned keys of _HOST_.
 
-*cnf show*, *cnf check*, *cnf add* [_HOST_...]
-	Show, check and extend the installer's _cluster.cnf_. See *dhetcd-install*(1).
+*cnf show*, *cnf check*, *cnf add* [_HOST_...], *cnf remove* _HOST_...
+	Show, check and edit the installer's _cluster.cnf_. See *dhetcd-install*(1).
 
 *install* *--installer-dir=*_DIR_
 	Run the vendor's installer. See *dhetcd-install*(1).
@@ -328,10 +328,13 @@ An option is refused (exit code 2) by a verb that does not take it.
 	are separated by commas, or the option is repeated.
 
 *--host-key=*_KEY_
-	With *cnf add*: the address or name of a node's host is _DH_NODE_n_KEY_.
+	With *cnf add*: also write a new node's host to _DH_NODE_n_KEY_. Needed only for a file whose nodes have no _NAME_.
+
+*--all-roles*
+	With *cnf remove*: remove the node, also if it has other roles than ETCD.
 
 *--dry-run*
-	With *cnf add*: only show what would be changed.
+	With *cnf add* and *cnf remove*: only show what would be changed.
 
 *--fix*
 	With *doctor*: fix what is safe to fix.

@@ -49,6 +49,7 @@ typedef struct Args {
         bool yes, list, remove;
         const char *installer_dir;   /* cnf, install, grow */
         const char *file, *host_key; /* cnf */
+        bool all_roles;              /* cnf remove */
         char **roles;                /* of new nodes in cluster.cnf */
         bool dry_run;
         bool fix; /* doctor */

@@ -51,7 +51,7 @@ static const Verb own_verbs[] = {
         { "rescue", 0, 1, verb_rescue, "rescue [JOB]", "The quorum is lost: go on with this member alone",
           offer_stuck_jobs },
         { "trust", 0, 1, verb_trust, "trust HOST", "Show a host's ssh key, and pin it", offer_nodes },
-        { "cnf", 1, -1, verb_cnf, "cnf show|add|check", "Show, extend, check the installer's cluster.cnf",
+        { "cnf", 1, -1, verb_cnf, "cnf VERB [HOST...]", "cluster.cnf of the installer: show, check, add, remove",
           offer_for_cnf },
         { "complete", 0, -1, verb_complete },
 };

@@ -122,8 +122,8 @@ void offer_for_plan(const Typed *typed) {
 
 void offer_for_cnf(const Typed *typed) {
         if (!*typed->arguments)
-                offer_words(typed, "show add check");
-        else if (streq(*typed->arguments, "add"))
+                offer_words(typed, "show add remove check");
+        else if (streq(*typed->arguments, "add") || streq(*typed->arguments, "remove"))
                 offer_hosts(typed);
 }
 

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* cluster.cnf, the installer's configuration: lines KEY=value, which the vendor's scripts source. Pure functions on
- * bytes; what is not understood is kept byte for byte, and nothing is ever expanded or run.
+/* cluster.cnf, the installer's configuration: lines KEY=value, which the installer's jar reads as Java properties and
+ * its scripts source. What is not understood is kept byte for byte, and nothing is ever expanded or run.
  *
  * From the first DH_NODE_COUNT= on the file is what the installer's jar generated ("the generated part"); above it is
- * what an operator wrote, and nodes are read only from there. How a node names its host is not documented: it is the
- * one key, besides roles, that every node has with a value of its own (DH_NODE_1_ADDRESS=, …_2_ADDRESS=). */
+ * what an operator wrote, and nodes are read only from there. A node has a NAME, and may have a HOST and an
+ * INSTALLER_ROUTE: see cnf/cnf-nodes.h. In a file without names a node's host is in the one key, besides roles, that
+ * every node has with a value of its own (DH_NODE_1_ADDRESS=, …_2_ADDRESS=): the "host key". */
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -19,8 +20,9 @@
 #define CNF_NODES_MAX 999U
 
 typedef struct CnfEntry {
-        size_t line;             /* from 1 */
-        size_t start, next_line; /* bytes of the text: of its value without a quote, and of what follows its line */
+        size_t line; /* from 1 */
+        /* Offsets in the text: of the line, the key, the value without its quote, and the next line. */
+        size_t line_start, key_start, start, next_line;
         bool generated;
         unsigned node;      /* DH_NODE_n_…; 0: another key */
         char *key;          /* whole */
@@ -33,6 +35,7 @@ typedef struct CnfFinding {
         bool error;  /* else a warning */
         size_t line; /* from 1; 0: the whole file */
         char *text;
+        const char *sed; /* a script for "sed -i" that corrects it, or NULL */
 } CnfFinding;
 
 typedef struct ClusterCnf {
@@ -45,7 +48,6 @@ typedef struct ClusterCnf {
         size_t generated; /* where that begins in the text, or the end */
         size_t generated_line;
         const char *host_key; /* suffix; NULL if unknown. Borrowed */
-        const char *eol;
 } ClusterCnf;
 
 /* Parses cluster.cnf. Returns -EINVAL only if it contains NUL or is too large; other problems become findings. */
@@ -56,13 +58,19 @@ DEFINE_CLEANUP(ClusterCnf *, cluster_cnf_free)
 /* The first finding that is an error, or NULL. */
 const CnfFinding *cluster_cnf_error(const ClusterCnf *c);
 
+/* "line 3: TEXT", and the command that corrects the file at `path`, if there is one. NULL on OOM. */
+char *cnf_finding_describe(const CnfFinding *finding, const char *path);
+
 static inline bool cluster_cnf_has_generated(const ClusterCnf *c) {
         return c->text[c->generated] != '\0';
 }
 
 /* Entry DH_NODE_node_SUFFIX above the generated part, or NULL. */
 const CnfEntry *cluster_cnf_find(const ClusterCnf *c, unsigned node, const char *suffix);
-const char *cluster_cnf_host(const ClusterCnf *c, unsigned node);         /* or NULL */
+const char *cluster_cnf_value(const ClusterCnf *c, unsigned node, const char *suffix); /* NULL if absent or empty */
+const char *cluster_cnf_domain(const ClusterCnf *c);                                   /* DH_DOMAIN_ROOT, or NULL */
+/* The value of the host key, else HOST, NAME or ADDRESS; or NULL. */
+const char *cluster_cnf_host(const ClusterCnf *c, unsigned node);
 unsigned cluster_cnf_node_of_host(const ClusterCnf *c, const char *host); /* 0: none */
 /* Whether the nodes' hosts are addresses. Where they are names, or the key is not known, a host cannot be found in it
  * by its address. */
@@ -74,16 +82,30 @@ int cluster_cnf_generated_check(const ClusterCnf *c) _must_check_;
 
 /* ---- cluster-cnf-edit.c ---- */
 
+typedef struct CnfResolver CnfResolver;
+
 typedef struct CnfAddition {
-        char *const *hosts;   /* none: only the generated part is dropped */
-        char *const *roles;   /* "QUERY=true"; of the new nodes, besides ETCD=true */
-        const char *host_key; /* NULL: as the nodes that are there */
+        char *const *hosts;          /* NAME, ADDRESS or NAME=ADDRESS; none: only the generated part is dropped */
+        char *const *roles;          /* "QUERY=true"; of the new nodes, besides ETCD=true */
+        const char *host_key;        /* a key that gets the host too; NULL: as the nodes that are there */
+        const CnfResolver *resolver; /* NULL: nothing is looked up */
 } CnfAddition;
+
+typedef struct CnfRemoval {
+        char *const *hosts;
+        bool all_roles; /* a node goes whole, also if it has other roles */
+        const CnfResolver *resolver;
+} CnfRemoval;
 
 /* "QUERY" (true) or "QUERY=false" as it is written; -EINVAL with what is wrong. ETCD=false is refused. */
 int cluster_cnf_role(const char *text, char **ret, char **reterr) _must_check_;
 
 /* The text without the generated part, and with each host as an etcd node: DH_NODE_n_… with the next n, or
  * ROLE_ETCD=true for one that is there in other roles. Refused (-EINVAL) where the file has errors, or a host is an
- * etcd node in it already. Caller frees. */
+ * etcd node in it already; -ENXIO for an address that needs a name. Caller frees. */
 int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, char **reterr) _must_check_;
+
+/* The text without the generated part, and with no host as an etcd node: a node with other roles gets ROLE_ETCD=false,
+ * any other loses its lines, and the nodes after it move up. Refused (-EINVAL) where the file has errors, a host is no
+ * etcd node in it, or none would be left. Caller frees. */
+int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, char **reterr) _must_check_;

@@ -128,8 +128,15 @@ static int read_cnf(Installer *i, gid_t gid, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s: %s", path, error_text(why, r));
         wrong = cluster_cnf_error(c);
-        if (wrong)
-                return fail(reterr, -EINVAL, "%s: %s; see: dhetcd cnf check --file='%s'", path, wrong->text, path);
+        if (wrong) {
+                _cleanup_free_ char *described = cnf_finding_describe(wrong, path);
+
+                if (!described)
+                        return -ENOMEM;
+                if (wrong->sed)
+                        return fail(reterr, -EINVAL, "%s: %s", path, described);
+                return fail(reterr, -EINVAL, "%s: %s; see: dhetcd cnf check --file='%s'", path, described, path);
+        }
         r = cluster_cnf_generated_check(c);
         if (r == -EDOM)
                 return fail(reterr, -EINVAL,

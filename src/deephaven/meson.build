@@ -2,8 +2,9 @@
 # What the vendor's files say, and edits of them. May use basic.
 deephaven = declare_dependency(
   link_with : static_library('deephaven',
-    'authorities.c', 'cluster-cnf-edit.c', 'cluster-cnf.c', 'installer-output.c', 'installer.c', 'package-archive.c',
+    'authorities.c', 'installer-output.c', 'installer.c', 'package-archive.c',
     'package-check.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
+    'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-nodes.c',
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',
     include_directories : src_inc,
     dependencies : [basic, libyaml, libarchive, libcrypto]),

@@ -5,7 +5,7 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
-#include "deephaven/cluster-cnf.h"
+#include "deephaven/cnf/cnf-nodes.h"
 
 /* What is there parses, and is the same bytes again. */
 static ClusterCnf *parse(const char *text, size_t size) {
@@ -28,15 +28,13 @@ static bool has_entry(const ClusterCnf *c, const CnfEntry *like) {
 }
 
 /* Above the part that the installer generates, each of the old entries is in the new text as it was, but for the role
- * of a node that became one of etcd's. */
-static void check_entries(const ClusterCnf *old, const ClusterCnf *new, const char *host) {
-        unsigned node = cluster_cnf_node_of_host(old, host);
-
+ * and the empty route of the node that became one of etcd's. */
+static void check_entries(const ClusterCnf *old, const ClusterCnf *new, unsigned node) {
         for (size_t i = 0; i < old->n_entries; i++) {
                 const CnfEntry *e = old->entries + i;
-                bool became_etcd = node > 0 && e->node == node && streq(e->suffix, "ROLE_ETCD");
+                bool edited = e->node == node && (streq(e->suffix, "ROLE_ETCD") || !*e->value);
 
-                MUST(e->generated || became_etcd || has_entry(new, e));
+                MUST(e->generated || edited || has_entry(new, e));
         }
 }
 
@@ -45,7 +43,10 @@ static void check_addition(const char *text, size_t size, const char *host) {
         char *hosts[] = { (char *) host, NULL }, *roles[] = { (char *) "QUERY=true", NULL };
         const CnfAddition addition = { .hosts = hosts, .roles = roles };
         _cleanup_(cluster_cnf_freep) ClusterCnf *old = parse(text, size), *new = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_free_ char *why = NULL, *new_text = NULL, *again = NULL;
+        const char *equals = strchr(host, '=');
+        const CnfNode *node;
         int r = cluster_cnf_add(old, &addition, &new_text, &why);
 
         MUST_EXPLAIN(r, why);
@@ -53,10 +54,26 @@ static void check_addition(const char *text, size_t size, const char *host) {
                 return;
         new = parse(new_text, strlen(new_text));
         MUST(new && !cluster_cnf_error(new) && !cluster_cnf_has_generated(new));
-        MUST(new->n_nodes == old->n_nodes + (cluster_cnf_node_of_host(old, host) == 0));
-        MUST(cluster_cnf_is_etcd(new, cluster_cnf_node_of_host(new, host)));
-        check_entries(old, new, host);
+        MUST(cluster_cnf_nodes(new, NULL, &nodes) == 0);
+        node = cnf_nodes_find(nodes, equals ? equals + 1 : host);
+        MUST(node && node->etcd);
+        MUST(new->n_nodes == old->n_nodes + (node->number > old->n_nodes));
+        check_entries(old, new, node->number);
         MUST(cluster_cnf_add(new, &addition, &again, NULL) == -EINVAL);
+}
+
+/* Refused with nothing changed, or the file has no error and one node less. */
+static void check_removal(const ClusterCnf *old, const char *host) {
+        char *hosts[] = { (char *) host, NULL };
+        _cleanup_(cluster_cnf_freep) ClusterCnf *new = NULL;
+        _cleanup_free_ char *why = NULL, *new_text = NULL;
+        int r = cluster_cnf_remove(old, &(CnfRemoval){ .hosts = hosts, .all_roles = true }, &new_text, &why);
+
+        MUST_EXPLAIN(r, why);
+        if (r < 0)
+                return;
+        new = parse(new_text, strlen(new_text));
+        MUST(new && !cluster_cnf_error(new) && new->n_nodes == old->n_nodes - 1);
 }
 
 /* Without hosts only the generated part goes. */
@@ -81,6 +98,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         if (!c)
                 return 0;
         check_addition(text, size, host);
+        check_removal(c, host);
         check_dropping(text, size);
         return 0;
 }

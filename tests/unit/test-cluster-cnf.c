@@ -5,9 +5,40 @@
 #include <stdlib.h>
 
 #include "basic/string-util.h"
-#include "deephaven/cluster-cnf.h"
+#include "deephaven/cnf/cnf-nodes.h"
 
 #define ONE "DH_NODE_1_ADDRESS=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\n"
+
+#define NAMED "DH_NODE_1_NAME=\"a\"\nDH_NODE_1_ROLE_ETCD=true\n"
+#define DOMAIN "DH_DOMAIN_ROOT=\"example.com\"\n"
+
+static const char *const zone[][2] = {
+        { "a", "10.0.0.1" },
+        { "b", "10.0.0.2" },
+        { "a.example.com", "10.0.1.1" },
+        { "b.example.com", "10.0.1.2" },
+        { "six", "fd00:a::3" },
+        { "alias", "10.0.0.1" },
+};
+
+static int zone_addresses_of(const char *name, char ***ret) {
+        for (size_t i = 0; i < ELEMENTSOF(zone); i++)
+                if (streq(zone[i][0], name))
+                        return strv_append(ret, zone[i][1]);
+        return streq(name, "slow") ? -EAGAIN : -ENOENT;
+}
+
+static int zone_name_of(const char *address, char **ret) {
+        const char *name = streq(address, "10.0.0.66") ? "b" : NULL; /* a stale record */
+
+        for (size_t i = 0; i < ELEMENTSOF(zone) && !name; i++)
+                if (streq(zone[i][1], address))
+                        name = zone[i][0];
+        *ret = copy_or_null(name);
+        return name ? 0 : -ENOENT;
+}
+
+static const CnfResolver resolver = { zone_addresses_of, zone_name_of };
 
 static ClusterCnf *parse(const char *text) {
         _cleanup_free_ char *why = NULL;
@@ -31,7 +62,8 @@ static char **words(const char *text) {
 static int add(const ClusterCnf *c, const char *hosts, const char *roles, const char *key, char **ret, char **why) {
         _cleanup_strv_ char **h = words(hosts), **r = words(roles);
 
-        return cluster_cnf_add(c, &(CnfAddition){ .hosts = h, .roles = r, .host_key = key }, ret, why);
+        return cluster_cnf_add(c, &(CnfAddition){ .hosts = h, .roles = r, .host_key = key, .resolver = &resolver }, ret,
+                               why);
 }
 
 static void expect(const char *before, const char *hosts, const char *roles, const char *key, const char *after) {
@@ -50,7 +82,7 @@ static void refuse(const char *text, const char *hosts, const char *key, const c
         _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(text);
         _cleanup_free_ char *why = NULL, *now = NULL;
 
-        assert_int_equal(add(c, hosts, "", key, &now, &why), -EINVAL);
+        assert_int_equal(add(c, hosts, "", key, &now, &why), strstr(says, "NAME=") ? -ENXIO : -EINVAL);
         assert_non_null(why);
         if (!strstr(why, says))
                 fail_msg("'%s' does not say '%s'", why, says);
@@ -93,16 +125,16 @@ static void test_generated_is_dropped(void **state) {
 }
 
 static void test_every_other_byte_is_kept(void **state) {
-        static const char odd[] = "# \xfc umlaut\n\tX='a b' # c\r\nexport Y=1\n  \nJ=\"-Da=\\\"b\\\" ${Z}\"\n" ONE;
+        static const char odd[] =
+                "# \xfc umlaut\n\tX='a b' # c\n# dos\r\nexport Y=1\n  \nJ=\"-Da=\\\"b\\\" ${Z}\"\n" ONE;
         _cleanup_free_ char *after = format("%s\nDH_NODE_2_ADDRESS=10.0.0.2\nDH_NODE_2_ROLE_ETCD=true\n", odd);
 
         expect(odd, "10.0.0.2", "", NULL, after);
 }
 
 static void test_line_ends(void **state) {
-        expect("DH_NODE_1_IP=10.0.0.1\r\nDH_NODE_1_ROLE_ETCD=true\r\n", "10.0.0.2", "", NULL,
-               "DH_NODE_1_IP=10.0.0.1\r\nDH_NODE_1_ROLE_ETCD=true\r\n\r\nDH_NODE_2_IP=10.0.0.2\r\n"
-               "DH_NODE_2_ROLE_ETCD=true\r\n");
+        refuse("DH_NODE_1_IP=10.0.0.1\r\nDH_NODE_1_ROLE_ETCD=true\r\n", "10.0.0.2", NULL,
+               "line 1: the line ends with CRLF");
         expect("DH_NODE_1_ROLE_ETCD=true\nDH_NODE_1_IP=10.0.0.1", "10.0.0.2", "", NULL,
                "DH_NODE_1_ROLE_ETCD=true\nDH_NODE_1_IP=10.0.0.1\n\nDH_NODE_2_IP=10.0.0.2\nDH_NODE_2_ROLE_ETCD=true\n");
         expect("DH_NODE_1_ROLE_ETCD=true\nDH_NODE_1_IP=10.0.0.1", "", "", NULL,
@@ -191,6 +223,102 @@ static void test_findings(void **state) {
         finds(ONE "DH_NODE_COUNT=2\n", false, 3, "run it again");
         finds(ONE "DH_NODE_COUNT=x\n", false, 3, "run it again");
         finds(ONE "DH_NODE_COUNT=1\nDH_NODE_2_ROLE_ETCD=true\n", true, 4, "only in the part");
+}
+
+static void test_as_people_save_it(void **state) {
+        finds("\xef\xbb\xbf" NAMED, true, 1, "byte order mark");
+        finds("# a\r\n\r\n" NAMED, true, 2, "CRLF");
+        finds("# a\rDH_NODE_2_NAME=b\n" NAMED, true, 1, "carriage return alone");
+        finds(NAMED "export DH_NODE_2_NAME=b\n", true, 3, "export");
+        finds(NAMED "export A=b\n", false, 3, "export");
+        finds(NAMED "DH_NODE_2_NAME = b\n", true, 3, "no space");
+        finds(NAMED "readonly DH_NODE_2_NAME=b\n", true, 3, "nothing before");
+        finds(NAMED "dh_node_2_name=b\n", true, 3, "capitals");
+        finds(NAMED "DH_NODE_2_NAME='b'\n", true, 3, "single quotes");
+        finds(NAMED "DH_NODE_2_NAME=“b”\n", true, 3, "typographic");
+        finds(NAMED "DH_NODE_2_NAME=b # c\n", false, 3, "line of its own");
+        finds(ONE, false, 0, "no DH_NODE_1_NAME");
+        refuse(NAMED "export DH_NODE_2_NAME=b\n", "six", NULL, "line 3");
+}
+
+static void test_named(void **state) {
+#define SECOND(lines) "\nDH_NODE_2_NAME=" lines "\nDH_NODE_2_ROLE_ETCD=true\n"
+#define ROUTED NAMED "DH_NODE_1_INSTALLER_ROUTE=10.0.0.1\n"
+        expect(NAMED, "b", "", NULL, NAMED SECOND("\"b\""));
+        expect(NAMED, "10.0.0.2", "", NULL, NAMED SECOND("\"b\""));
+        expect(NAMED, "FD00:A:0::3", "", NULL, NAMED SECOND("\"six\""));
+        expect(NAMED, "10.0.0.9", "", NULL, NAMED SECOND("\"10.0.0.9\""));
+        expect(NAMED, "10.0.0.66", "", NULL, NAMED SECOND("\"10.0.0.66\""));
+        expect(NAMED, "c=10.0.0.9", "", NULL, NAMED SECOND("\"c\"\nDH_NODE_2_INSTALLER_ROUTE=\"10.0.0.9\""));
+        expect(NAMED, "10.0.0.2", "", "ADDRESS", NAMED SECOND("\"b\"\nDH_NODE_2_ADDRESS=\"10.0.0.2\""));
+        expect(ROUTED, "10.0.0.2", "", NULL, ROUTED SECOND("\"b\"\nDH_NODE_2_INSTALLER_ROUTE=10.0.0.2"));
+        expect(DOMAIN NAMED, "10.0.1.2", "", NULL, DOMAIN NAMED SECOND("\"b\""));
+        expect(DOMAIN NAMED, "b.example.com", "", NULL, DOMAIN NAMED SECOND("\"b\""));
+        expect(NAMED "DH_NODE_2_NAME=\"Query 1\"\nDH_NODE_2_HOST=b\n", "10.0.0.2", "", NULL,
+               NAMED "DH_NODE_2_NAME=\"Query 1\"\nDH_NODE_2_HOST=b\nDH_NODE_2_ROLE_ETCD=true\n");
+        expect(NAMED SECOND("c"), "c=10.0.0.9", "", NULL, NAMED SECOND("c") "DH_NODE_2_INSTALLER_ROUTE=\"10.0.0.9\"\n");
+
+        refuse(NAMED, "10.0.0.1", NULL, "already");
+        refuse(NAMED, "A", NULL, "already");
+        refuse(NAMED, "alias", NULL, "already");
+        refuse(NAMED, "b 10.0.0.2", NULL, "already");
+        refuse(NAMED, "a=10.0.0.9", NULL, "has 10.0.0.1 and not 10.0.0.9");
+        refuse(NAMED, "10.0.0.256", NULL, "neither");
+        refuse(NAMED, "c=d", NULL, "neither");
+        refuse(NAMED, "127.0.0.1", NULL, "cannot be the address");
+        refuse(DOMAIN NAMED, "10.0.0.9", NULL, "NAME=10.0.0.9");
+        refuse(NAMED SECOND("c"), "10.0.0.9", NULL, "NAME=10.0.0.9");
+}
+
+static void test_nodes(void **state) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(
+                DOMAIN NAMED "DH_NODE_2_NAME=\"Query 1\"\nDH_NODE_2_HOST=six\n"
+                             "DH_NODE_2_INSTALLER_ROUTE=192.0.2.2\nDH_NODE_3_NAME=slow\nDH_NODE_4_ADDRESS=10.0.0.4\n"
+                             "DH_NODE_5_ROLE_QUERY=true\n");
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+
+        assert_int_equal(cluster_cnf_nodes(c, &resolver, &nodes), 0);
+        assert_int_equal(nodes->n, 5);
+        assert_ptr_equal(cnf_nodes_find(nodes, "10.0.1.1"), nodes->items);
+        assert_null(cnf_nodes_find(nodes, "10.0.0.1")); /* "a" of another domain */
+        assert_ptr_equal(cnf_nodes_find(nodes, "FD00:A::3"), nodes->items + 1);
+        assert_ptr_equal(cnf_nodes_find(nodes, "192.0.2.2"), nodes->items + 1);
+        assert_ptr_equal(cnf_nodes_find(nodes, "query 1"), nodes->items + 1);
+        assert_non_null(strstr(nodes->items[2].unresolved, "name service"));
+        assert_ptr_equal(cnf_nodes_find(nodes, "10.0.0.4"), nodes->items + 3);
+        assert_string_equal(nodes->items[4].unresolved, "DH_NODE_5_NAME is missing");
+}
+
+static void test_removed(void **state) {
+#define QUERY(n, etcd)                                                                                                 \
+        "# query\nDH_NODE_" n "_NAME=b\nDH_NODE_" n "_ROLE_ETCD=" etcd "\n DH_NODE_" n "_ROLE_QUERY=true\n"
+        static const struct {
+                const char *before, *hosts;
+                bool all_roles;
+                const char *after, *says;
+        } cases[] = {
+                { NAMED QUERY("2", "true") "DH_NODE_COUNT=2\n", "10.0.0.2", false, NAMED QUERY("2", "false") },
+                { NAMED QUERY("2", "true"), "b", true, NAMED "# query\n" },
+                { NAMED QUERY("2", "false"), "b", true, NAMED "# query\n" },
+                { NAMED QUERY("2", "true"), "alias", false, QUERY("1", "true") },
+                { NAMED QUERY("2", "false"), "b", false, NULL, "not an etcd node" },
+                { NAMED QUERY("2", "true"), "a b", false, NULL, "no node has" },
+                { NAMED, "a", false, NULL, "no node" },
+                { NAMED, "b", false, NULL, "not one of its nodes" },
+                { NAMED SECOND("gone"), "10.0.0.2", false, NULL, "'gone' does not resolve" },
+                { NAMED SECOND("gone"), "gone", false, NAMED "\n" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(cases[i].before);
+                _cleanup_strv_ char **hosts = words(cases[i].hosts);
+                _cleanup_free_ char *got = NULL, *why = NULL;
+                int r = cluster_cnf_remove(c, &(CnfRemoval){ hosts, cases[i].all_roles, &resolver }, &got, &why);
+
+                if (r != (cases[i].after ? 0 : -EINVAL) || !streq(got, cases[i].after) ||
+                    (r < 0 && !strstr(why, cases[i].says)))
+                        fail_msg("case %zu: %s", i, got ?: why);
+        }
 }
 
 static void test_host_key(void **state) {
@@ -298,6 +426,10 @@ int main(void) {
                 cmocka_unit_test(test_has_addresses),
                 cmocka_unit_test(test_refused),
                 cmocka_unit_test(test_findings),
+                cmocka_unit_test(test_as_people_save_it),
+                cmocka_unit_test(test_named),
+                cmocka_unit_test(test_nodes),
+                cmocka_unit_test(test_removed),
                 cmocka_unit_test(test_host_key),
                 cmocka_unit_test(test_generated_check),
                 cmocka_unit_test(test_roles),

@@ -11,7 +11,7 @@
 #include "basic/text-diff.h"
 #include "cli/cli.h"
 #include "cli/table.h"
-#include "deephaven/cluster-cnf.h"
+#include "deephaven/cnf/cnf-nodes.h"
 
 #define BACKUP_TRIES 10U
 
@@ -150,21 +150,6 @@ static int read_roles(char ***ret) {
         return EXIT_DONE;
 }
 
-/* What is about to be written, read as the installer will read it. */
-static int prove(const CnfFile *f, const char *text, size_t size, char *const *hosts) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *c = NULL;
-        bool good;
-
-        if (cluster_cnf_parse(text, size, &c, NULL) < 0)
-                return client_fail(-EBADMSG);
-        good = !cluster_cnf_error(c) && !cluster_cnf_has_generated(c);
-        STRV_FOREACH (host, hosts)
-                good = good && (!c->host_key || cluster_cnf_is_etcd(c, cluster_cnf_node_of_host(c, *host)));
-        return good ? EXIT_DONE
-                    : say_failed(f->path, "was not changed", -EBADMSG,
-                                 "the edit would not come out right; edit it by hand");
-}
-
 static int print_result(const CnfFile *f, const char *diff, const char *backup) {
         _cleanup_json_ json_t *v = NULL;
 
@@ -184,46 +169,96 @@ static int print_result(const CnfFile *f, const char *diff, const char *backup) 
         return EXIT_DONE;
 }
 
-/* Adds the hosts, with the roles and the key of the command line, shows the diff, and writes it unless --dry-run. */
-static int add_hosts(CnfFile *f, char *const *hosts) {
+static int refuse_errors(const CnfFile *f) {
+        const CnfFinding *wrong = cluster_cnf_error(f->cnf);
+        _cleanup_free_ char *why = NULL;
+
+        if (!wrong)
+                return EXIT_DONE;
+        why = cnf_finding_describe(wrong, f->path);
+        return say_failed(f->path, "was not changed", -ENOMEM, why);
+}
+
+/* Shows the diff to the new text, and writes it unless --dry-run. */
+static int save_cnf_file(const CnfFile *f, const char *text) {
+        _cleanup_free_ char *diff = NULL, *backup = NULL;
+        int k, r;
+
+        r = diff_texts(f->data, text, f->path, &diff);
+        if (r < 0)
+                return say_failed(f->path, "cannot be compared by diff(1)", r, NULL);
+        if (args.json == JSON_OFF && !args.quiet)
+                print_diff(diff);
+        if (*diff && !args.dry_run) {
+                k = write_with_backup(f, text, strlen(text), &backup);
+                if (k != EXIT_DONE)
+                        return k;
+        }
+        return print_result(f, diff, backup);
+}
+
+static int add_hosts(const CnfFile *f, char *const *hosts) {
         _cleanup_strv_ char **roles = NULL;
-        _cleanup_free_ char *why = NULL, *text = NULL, *diff = NULL, *backup = NULL;
+        _cleanup_free_ char *why = NULL, *text = NULL;
         CnfAddition a;
         int k, r;
 
         k = read_roles(&roles);
         if (k != EXIT_DONE)
                 return k;
-        a = (CnfAddition){ .hosts = hosts, .roles = roles, .host_key = args.host_key };
+        k = refuse_errors(f);
+        if (k != EXIT_DONE)
+                return k;
+        a = (CnfAddition){
+                .hosts = hosts, .roles = roles, .host_key = args.host_key, .resolver = &cnf_system_resolver
+        };
         r = cluster_cnf_add(f->cnf, &a, &text, &why);
         if (r < 0)
                 return say_failed(f->path, "was not changed", r, why);
-        r = diff_texts(f->data, text, f->path, &diff);
-        if (r < 0)
-                return say_failed(f->path, "cannot be compared by diff(1)", r, NULL);
-        k = prove(f, text, strlen(text), hosts);
+        return save_cnf_file(f, text);
+}
+
+static int remove_hosts(const CnfFile *f, char *const *hosts) {
+        const CnfRemoval removal = { .hosts = hosts, .all_roles = args.all_roles, .resolver = &cnf_system_resolver };
+        _cleanup_free_ char *why = NULL, *text = NULL;
+        int k, r;
+
+        k = refuse_errors(f);
         if (k != EXIT_DONE)
                 return k;
-        if (args.json == JSON_OFF && !args.quiet)
-                print_diff(diff);
-        if (*diff && !args.dry_run)
-                k = write_with_backup(f, text, strlen(text), &backup);
-        return k == EXIT_DONE ? print_result(f, diff, backup) : k;
+        r = cluster_cnf_remove(f->cnf, &removal, &text, &why);
+        if (r < 0)
+                return say_failed(f->path, "was not changed", r, why);
+        return save_cnf_file(f, text);
 }
 
 /* ---- showing ---- */
 
-static json_t *node_to_json(const ClusterCnf *c, unsigned n) {
-        _cleanup_json_ json_t *roles = json_object();
+/* The file may be in any encoding; JSON may not. */
+static json_t *text_to_json(const char *text) {
+        _cleanup_free_ char *printable = NULL;
+
+        if (!text)
+                return json_null();
+        printable = text_limit(text, CNF_SIZE_MAX, /* printable= */ true);
+        return json_string(printable);
+}
+
+static json_t *node_to_json(const ClusterCnf *c, const CnfNode *node) {
+        _cleanup_json_ json_t *roles = json_object(), *addresses = json_array();
 
         for (size_t i = 0; i < c->n_entries; i++) {
                 const CnfEntry *e = c->entries + i;
 
-                if (e->node == n && !e->generated && strncmp(e->suffix, "ROLE_", 5) == 0)
+                if (e->node == node->number && !e->generated && strncmp(e->suffix, "ROLE_", 5) == 0)
                         (void) json_object_set_new(roles, e->suffix + 5, json_boolean(streq(e->value, "true")));
         }
-        return json_pack("{s:i, s:s?, s:b, s:O}", "n", (int) n, "host", cluster_cnf_host(c, n), "etcd",
-                         cluster_cnf_is_etcd(c, n), "roles", roles);
+        STRV_FOREACH (address, node->addresses)
+                (void) json_array_append_new(addresses, json_string(*address));
+        return json_pack("{s:i, s:o, s:b, s:O, s:o, s:o, s:O, s:o}", "n", (int) node->number, "host",
+                         text_to_json(cluster_cnf_host(c, node->number)), "etcd", node->etcd, "roles", roles, "name",
+                         text_to_json(node->name), "route", text_to_json(node->route), "addresses", addresses,
+                         "unresolved", text_to_json(node->unresolved));
 }
 
 static json_t *findings_to_json(const ClusterCnf *c) {
@@ -236,17 +271,19 @@ static json_t *findings_to_json(const ClusterCnf *c) {
         return array;
 }
 
-static int show_json(const CnfFile *f) {
+static int show_json(const CnfFile *f, const CnfNodes *resolved) {
         _cleanup_json_ json_t *v = NULL, *nodes = json_array();
 
-        for (unsigned n = 1; n <= f->cnf->n_nodes; n++)
-                (void) json_array_append_new(nodes, node_to_json(f->cnf, n));
+        for (size_t i = 0; i < resolved->n; i++)
+                (void) json_array_append_new(nodes, node_to_json(f->cnf, resolved->items + i));
         v = json_pack("{s:s, s:O, s:s?, s:b, s:o}", "path", f->path, "nodes", nodes, "host_key", f->cnf->host_key,
                       "generated", cluster_cnf_has_generated(f->cnf), "findings", findings_to_json(f->cnf));
         return v ? print_json(v) : client_fail(-ENOMEM);
 }
 
-static void print_cnf_findings(const ClusterCnf *c, FILE *f, int fd) {
+static void print_cnf_findings(const CnfFile *file, FILE *f, int fd) {
+        const ClusterCnf *c = file->cnf;
+
         for (size_t i = 0; i < c->n_findings; i++) {
                 const CnfFinding *found = c->findings + i;
 
@@ -255,25 +292,29 @@ static void print_cnf_findings(const ClusterCnf *c, FILE *f, int fd) {
                         fprintf(f, "line %zu: ", found->line);
                 fprintf(f, "%s: ", found->error ? "error" : "warning");
                 print_clean(f, found->text);
+                if (found->sed)
+                        fprintf(f, "; run: sed -i '%s' '%s'", found->sed, file->path);
                 fprintf(f, "%s\n", colour_off(fd));
         }
 }
 
 static int show_cnf_file(const CnfFile *f) {
         static const Column columns[] = {
-                { "N", "n", .right = true },
-                { "HOST", "host" },
-                { "ETCD", "etcd" },
-                { "OTHER ROLES", "roles" },
+                { "N", "n", .right = true }, { "HOST", "host" },           { "ETCD", "etcd" },
+                { "OTHER ROLES", "roles" },  { "ADDRESSES", "addresses" },
         };
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_json_ json_t *rows = json_array();
         const ClusterCnf *c = f->cnf;
-        int k;
+        int k, r;
 
+        r = cluster_cnf_nodes(c, &cnf_system_resolver, &nodes);
+        if (r < 0)
+                return client_fail(r);
         if (args.json != JSON_OFF)
-                return show_json(f);
+                return show_json(f, nodes);
         for (unsigned n = 1; n <= c->n_nodes; n++) {
-                json_t *row = node_to_json(c, n), *others = json_array(), *has;
+                json_t *row = node_to_json(c, nodes->items + n - 1), *others = json_array(), *has;
                 const char *role;
 
                 json_object_foreach (json_object_get(row, "roles"), role, has)
@@ -287,7 +328,7 @@ static int show_cnf_file(const CnfFile *f) {
         k = table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend && cluster_cnf_has_generated(c))
                 printf("\nFrom line %zu on it is generated by the installer.\n", c->generated_line);
-        print_cnf_findings(c, stderr, STDERR_FILENO);
+        print_cnf_findings(f, stderr, STDERR_FILENO);
         return k;
 }
 
@@ -300,7 +341,7 @@ static int check_cnf_file(const CnfFile *f) {
 
                 return wrong ? EXIT_FAILED : k;
         }
-        print_cnf_findings(f->cnf, stdout, STDOUT_FILENO);
+        print_cnf_findings(f, stdout, STDOUT_FILENO);
         if (!wrong && !args.quiet)
                 printf("%s: %u node%s, no error\n", f->path, f->cnf->n_nodes, f->cnf->n_nodes == 1 ? "" : "s");
         return wrong ? EXIT_FAILED : EXIT_DONE;
@@ -309,11 +350,11 @@ static int check_cnf_file(const CnfFile *f) {
 int verb_cnf(int argc, char **argv) {
         _cleanup_free_ char *path = NULL;
         _cleanup_(cnf_file_done) CnfFile f = {};
-        bool add = streq(argv[1], "add");
+        bool add = streq(argv[1], "add"), removes = streq(argv[1], "remove") && argc > 2;
         int k;
 
-        if (!add && ((!streq(argv[1], "show") && !streq(argv[1], "check")) || argc > 2)) {
-                fprintf(stderr, "dhetcd: The form is: dhetcd cnf show|check, or dhetcd cnf add HOST...\n");
+        if (!add && !removes && ((!streq(argv[1], "show") && !streq(argv[1], "check")) || argc > 2)) {
+                fprintf(stderr, "dhetcd: The form is: dhetcd cnf show|check, or dhetcd cnf add|remove HOST...\n");
                 return EXIT_USAGE;
         }
         if (args.file && args.installer_dir) {
@@ -326,5 +367,9 @@ int verb_cnf(int argc, char **argv) {
         k = open_file(path, &f);
         if (k != EXIT_DONE)
                 return k;
-        return add ? add_hosts(&f, argv + 2) : streq(argv[1], "show") ? show_cnf_file(&f) : check_cnf_file(&f);
+        if (add)
+                return add_hosts(&f, argv + 2);
+        if (removes)
+                return remove_hosts(&f, argv + 2);
+        return streq(argv[1], "show") ? show_cnf_file(&f) : check_cnf_file(&f);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "cluster-cnf.h"
+#include "deephaven/cluster-cnf.h"
 
 #include <stdarg.h>
+#include <strings.h>
 
 #include "basic/error.h"
 #include "basic/string-util.h"
@@ -11,6 +12,7 @@
 #define FINDINGS_MAX 100U
 #define COUNT_KEY "DH_NODE_COUNT"
 #define NODE_PREFIX "DH_NODE_"
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 static const char capitals[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
@@ -36,7 +38,8 @@ static int _printf_(4, 5) find(ClusterCnf *c, bool error, size_t line, const cha
         va_list ap;
         int n;
 
-        if (c->n_findings >= FINDINGS_MAX)
+        /* However many warnings there are, the first error is kept. */
+        if (c->n_findings >= FINDINGS_MAX && (!error || cluster_cnf_error(c)))
                 return 0;
         grown = reallocarray(c->findings, c->n_findings + 1, sizeof(CnfFinding));
         if (!grown)
@@ -58,6 +61,32 @@ const CnfFinding *cluster_cnf_error(const ClusterCnf *c) {
                 if (c->findings[i].error)
                         return c->findings + i;
         return NULL;
+}
+
+/* An error that a sed script corrects in the whole file: it is reported for its first line only. */
+static int find_correctable(ClusterCnf *c, size_t line, const char *sed, const char *text) {
+        size_t before = c->n_findings;
+        int r;
+
+        for (size_t i = 0; i < c->n_findings; i++)
+                if (streq(c->findings[i].sed, sed))
+                        return 0;
+        r = find(c, true, line, "%s", text);
+        if (r < 0)
+                return r;
+        if (c->n_findings > before)
+                c->findings[before].sed = sed;
+        return 0;
+}
+
+char *cnf_finding_describe(const CnfFinding *finding, const char *path) {
+        char line[32] = "";
+
+        if (finding->line > 0)
+                (void) snprintf(line, sizeof(line), "line %zu: ", finding->line);
+        if (finding->sed)
+                return format("%s%s; run: sed -i '%s' '%s'", line, finding->text, finding->sed, path);
+        return format("%s%s", line, finding->text);
 }
 
 /* ---- one line ---- */
@@ -110,7 +139,7 @@ static bool ends_well(const char *value, char quote) {
 }
 
 /* `e` without its key; its value is taken over. */
-static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_size, size_t line_start) {
+static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_size) {
         CnfEntry *grown = reallocarray(c->entries, c->n_entries + 1, sizeof(CnfEntry));
         int n;
 
@@ -122,7 +151,7 @@ static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_
                 return -ENOMEM;
         }
         if (streq(e.key, COUNT_KEY) && c->generated_line == 0) {
-                c->generated = line_start;
+                c->generated = e.line_start;
                 c->generated_line = e.line;
         }
         e.generated = c->generated_line > 0;
@@ -134,19 +163,76 @@ static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_
                      : 0;
 }
 
+/* Moves *text behind what editors and habits put before a key, and reports it. The rest of the line is still read, so
+ * that its node is known. */
+static int skip_line_prefix(ClusterCnf *c, size_t number, const char **text) {
+        const char *key;
+        int r;
+
+        if (number == 1 && strncmp(*text, BYTE_ORDER_MARK, 3) == 0) {
+                *text += 3;
+                r = find_correctable(c, number, "1s/^\\xEF\\xBB\\xBF//",
+                                     "the file begins with a byte order mark, which the installer's scripts take for "
+                                     "part of a command");
+                if (r < 0)
+                        return r;
+        }
+        *text += strspn(*text, " \t");
+        if (strncmp(*text, "export", 6) != 0 || strspn(*text + 6, " \t") == 0)
+                return 0;
+
+        key = *text + 6 + strspn(*text + 6, " \t");
+        if (key[strspn(key, letters)] != '=')
+                return 0;
+        *text = key;
+        if (strncmp(key, NODE_PREFIX, strlen(NODE_PREFIX)) == 0)
+                return find_correctable(c, number, "s/^[[:blank:]]*export[[:blank:]][[:blank:]]*DH_NODE_/DH_NODE_/",
+                                        "the installer does not allow \"export\": its jar would miss this node's key");
+        return find(c, false, number, "the installer does not allow \"export\": its jar would miss this key");
+}
+
 /* `line` ends with its line break; behind it is a NUL just now. */
 static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
-        const char *text = line + strspn(line, " \t");
-        size_t key_size = strspn(text, letters);
+        const char *text = line, *carriage_return = strchr(line, '\r');
         char quote = '\0', *value;
+        size_t key_size;
+        int r;
 
         for (const char *p = line; *p; p++)
                 if (((unsigned char) *p < ' ' && !strchr("\t\r\n", *p)) || *p == 0x7f)
                         return find(c, true, number, "it holds a control character");
-        if (*text == '#' || text[strspn(text, "\r\n")] == '\0')
+        r = skip_line_prefix(c, number, &text);
+        if (r < 0)
+                return r;
+
+        /* Java ends a line at a carriage return, bash does not. */
+        if (carriage_return && carriage_return[1] != '\n' && carriage_return[1] != '\0')
+                return find_correctable(c, number, "s/\\r$//; s/\\r/\\n/g",
+                                        "a carriage return alone does not end a line for the installer's scripts");
+        if (*text == '#')
                 return 0;
-        if (key_size == 0 || text[key_size] != '=' || (*text >= '0' && *text <= '9'))
+        if (carriage_return) {
+                r = find_correctable(c, number, "s/\\r$//",
+                                     "the line ends with CRLF, as on Windows: the installer's scripts take the "
+                                     "carriage return for part of a value");
+                if (r < 0)
+                        return r;
+        }
+        if (text[strspn(text, "\r\n")] == '\0')
+                return 0;
+
+        key_size = strspn(text, letters);
+        if (key_size == 0 || text[key_size] != '=' || (*text >= '0' && *text <= '9')) {
+                if (strstr(text, NODE_PREFIX))
+                        return find(c, true, number,
+                                    "a node's key must be written as KEY=value, with nothing before the key and no "
+                                    "space around \"=\"; a comment begins with \"#\"");
                 return find(c, false, number, "it is neither a comment nor KEY=value; it is kept as it is");
+        }
+        if (strncasecmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) == 0 &&
+            strncmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) != 0)
+                return find(c, true, number, "%.*s must be written in capitals", (int) key_size, text);
+
         value = parse_cnf_value(text + key_size + 1, &quote);
         if (!value)
                 return find(c, true, number, "the value of %.*s does not end in this line, or is quoted only in parts",
@@ -157,15 +243,17 @@ static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
         }
         return add_cnf_entry(c,
                              (CnfEntry){ .line = number,
+                                         .line_start = (size_t) (line - c->text),
+                                         .key_start = (size_t) (text - c->text),
                                          .start = (size_t) (text - c->text) + key_size + 1 + (quote != '\0'),
                                          .next_line = (size_t) (line - c->text) + strlen(line),
                                          .value = value,
                                          .quote = quote },
-                             text, key_size, (size_t) (line - c->text));
+                             text, key_size);
 }
 
 static int parse_cnf_lines(ClusterCnf *c, char **reterr) {
-        size_t lines = 0, dos = 0;
+        size_t lines = 0;
 
         for (char *line = c->text, *next; *line; line = next) {
                 char *newline = strchr(line, '\n'), saved;
@@ -174,7 +262,6 @@ static int parse_cnf_lines(ClusterCnf *c, char **reterr) {
                 next = newline ? newline + 1 : line + strlen(line);
                 if (++lines > LINES_MAX)
                         return fail(reterr, -EINVAL, "it has more than %u lines", LINES_MAX);
-                dos += newline && newline > line && newline[-1] == '\r';
                 saved = *next;
                 *next = '\0';
                 r = parse_cnf_line(c, lines, line);
@@ -182,7 +269,6 @@ static int parse_cnf_lines(ClusterCnf *c, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        c->eol = dos > lines / 2 ? "\r\n" : "\n"; /* as most have it */
         return 0;
 }
 
@@ -198,10 +284,32 @@ const CnfEntry *cluster_cnf_find(const ClusterCnf *c, unsigned node, const char 
         return NULL;
 }
 
-const char *cluster_cnf_host(const ClusterCnf *c, unsigned node) {
-        const CnfEntry *e = c->host_key ? cluster_cnf_find(c, node, c->host_key) : NULL;
+const char *cluster_cnf_value(const ClusterCnf *c, unsigned node, const char *suffix) {
+        const CnfEntry *e = cluster_cnf_find(c, node, suffix);
 
-        return e ? e->value : NULL;
+        return e && *e->value ? e->value : NULL;
+}
+
+const char *cluster_cnf_domain(const ClusterCnf *c) {
+        const char *domain = "";
+
+        for (size_t i = 0; i < c->n_entries; i++)
+                if (!c->entries[i].generated && streq(c->entries[i].key, "DH_DOMAIN_ROOT"))
+                        domain = c->entries[i].value;
+        domain += strspn(domain, ".");
+        return *domain ? domain : NULL;
+}
+
+const char *cluster_cnf_host(const ClusterCnf *c, unsigned node) {
+        const char *const keys[] = { streq(c->host_key, "NAME") ? NULL : c->host_key, "HOST", "NAME", "ADDRESS" };
+
+        for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
+                const char *value = keys[i] ? cluster_cnf_value(c, node, keys[i]) : NULL;
+
+                if (value)
+                        return value;
+        }
+        return NULL;
 }
 
 unsigned cluster_cnf_node_of_host(const ClusterCnf *c, const char *host) {
@@ -264,8 +372,23 @@ static void find_host_key(ClusterCnf *c) {
         c->host_key = n_addresses == 1 ? addresses : n_any == 1 ? any : NULL;
 }
 
+static bool is_ascii(const char *text) {
+        for (; *text; text++)
+                if ((unsigned char) *text > 0x7f)
+                        return false;
+        return true;
+}
+
+/* A NAME is free text only beside a HOST. */
+static bool names_machine(const ClusterCnf *c, const CnfEntry *e) {
+        if (streq(e->suffix, "NAME"))
+                return !cluster_cnf_value(c, e->node, "HOST");
+        return streq(e->suffix, "HOST") || streq(e->suffix, "INSTALLER_ROUTE") || streq(e->suffix, "ADDRESS");
+}
+
 static int check_entry(ClusterCnf *c, size_t i) {
         const CnfEntry *e = c->entries + i;
+        const char *after = c->text + e->start + strlen(e->value);
 
         for (size_t k = 0; k < i; k++)
                 if (streq(c->entries[k].key, e->key) && c->entries[k].generated == e->generated)
@@ -282,8 +405,20 @@ static int check_entry(ClusterCnf *c, size_t i) {
                 return 0;
         if (strpbrk(e->value, e->quote ? "$`\\" : "$`\\;&|<>()*?"))
                 return find(c, true, e->line, "the value of %s is for a shell; write it out", e->key);
+        if (e->quote == '\'')
+                return find(c, true, e->line, "the value of %s is in single quotes; the installer allows only \"",
+                            e->key);
+        if (!is_ascii(e->value) && names_machine(c, e))
+                return find(c, true, e->line,
+                            "the value of %s has a character that is not ASCII, such as a typographic quote or a "
+                            "no-break space",
+                            e->key);
         if (strncmp(e->suffix, "ROLE_", 5) == 0 && !streq(e->value, "true") && !streq(e->value, "false"))
                 return find(c, true, e->line, "%s must be true or false, not '%s'", e->key, SHORT(e->value));
+        if (memchr(after, '#', (size_t) (c->text + e->next_line - after)))
+                return find(c, false, e->line,
+                            "the installer's jar may take the comment for part of %s: give it a line of its own",
+                            e->key);
         return 0;
 }
 
@@ -305,6 +440,8 @@ static int check_nodes(ClusterCnf *c) {
                 if (!has_node(c, n))
                         r = find(c, true, 0, "there is a DH_NODE_%u_… but no DH_NODE_%u_…: the numbers have a gap",
                                  c->n_nodes, n);
+                else if (!cluster_cnf_value(c, n, "NAME"))
+                        r = find(c, false, 0, "there is no DH_NODE_%u_NAME, which the installer requires", n);
                 etcd += cluster_cnf_is_etcd(c, n);
         }
         if (r >= 0 && etcd == 0)
@@ -354,6 +491,9 @@ int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **re
                 return -ENOMEM;
         if (size > CNF_SIZE_MAX)
                 return fail(reterr, -EINVAL, "it is larger than 1 MiB");
+        if (size >= 2 && (memcmp(data, "\xff\xfe", 2) == 0 || memcmp(data, "\xfe\xff", 2) == 0))
+                return fail(reterr, -EINVAL,
+                            "it is saved as UTF-16, which the installer cannot read: save it as UTF-8");
         if (memchr(data, '\0', size))
                 return fail(reterr, -EINVAL, "it is no text: it holds a NUL");
         c->text = strndup(data, size);
