@@ -3,6 +3,7 @@
 
 import hashlib
 import json
+import os
 import shutil
 import sys
 
@@ -27,7 +28,12 @@ def build(suite="trixie", options=(), say=lambda text: print(text, file=sys.stde
                        hint="lab up --without-dhetcd")
     root = rootfs.root("build", suite, say=say)
     work, install = staging(suite, options)
+    stamp = work.parent / "installed"
     with lock(work):
+        wanted = f"{root} {OPTIONS} {sources_digest()}"
+        if install.is_dir() and stamp.exists() and stamp.read_text() == wanted:
+            return install
+        stamp.unlink(missing_ok=True)
         configure(root, work, install, [*OPTIONS, *options])
         meson(root, work, install, ["meson", "compile", "-C", "/build"], "compile")
         shutil.rmtree(install)
@@ -35,7 +41,21 @@ def build(suite="trixie", options=(), say=lambda text: print(text, file=sys.stde
         meson(root, work, install, ["env", "DESTDIR=/install", "meson", "install", "-C",
                                     "/build", "--no-rebuild", "--quiet"], "install")
         run(["systemctl", f"--root={install}", "preset-all", "--quiet"])  # as the packages do
+        stamp.write_text(wanted)
     return install
+
+
+def sources_digest() -> str:
+    """Changes whenever a file that the build may read is added, removed or changed. The lab's own files are not read."""
+    digest = hashlib.sha256()
+    for folder, folders, files in os.walk(paths.TREE):
+        at_top = folder == str(paths.TREE)
+        folders[:] = sorted(name for name in folders if name != "__pycache__" and f"{folder}/{name}" != str(paths.LAB)
+                            and not (at_top and name.startswith(("build", "."))))
+        for name in sorted(files):
+            status = os.lstat(f"{folder}/{name}")
+            digest.update(os.fsencode(f"{folder}/{name} {status.st_size} {status.st_ctime_ns}\n"))
+    return digest.hexdigest()
 
 
 def copy(to, suite="trixie", options=()):
@@ -64,13 +84,15 @@ def configure(root, work, install, options):
 
 
 def meson(root, work, install, argv, step):
+    objects = paths.cache() / "ccache"  # shared: builds with other options, and other checkouts, differ in few files
+    objects.mkdir(exist_ok=True)
     argv = ["unshare", "--mount", "--propagation=private", str(paths.HERE / "enter-build"),
-            str(root), str(paths.TREE), str(work), str(install), *argv]
+            str(root), str(paths.TREE), str(work), str(install), str(objects), *argv]
     log = work.parent / f"{step}.log"
     with open(log, "wb") as out:
         done = run(argv, timeout=1200, check=False, stdout=out, stderr=out,
                    env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root",
-                        "LC_ALL": "C.UTF-8"})
+                        "LC_ALL": "C.UTF-8", "CCACHE_DIR": "/ccache", "CCACHE_MAXSIZE": "1G"})
     if done.returncode != 0:
         lines = log.read_text(errors="replace").splitlines()
         errors = [x for x in lines if "error" in x.lower()][:8] or lines[-8:]
