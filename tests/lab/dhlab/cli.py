@@ -133,6 +133,11 @@ def do_members(args):
     show(Lab.open(args.name).members())
 
 
+def do_clients(args):
+    Lab.open(args.name).check_clients(*args.host, complete=args.complete, patience=0)
+    print("the clients work")
+
+
 def do_switch(args):
     try:
         changes = dict(x.split("=", 1) for x in args.switch)
@@ -210,6 +215,9 @@ def parser():
     one.add_argument("host", nargs="?")
     one.add_argument("--diff", nargs=2, metavar=("A.json", "B.json"))
     verb("members", do_members, "member list and endpoint status as JSON")
+    one = verb("clients", do_clients, "try each host's client folders with etcdctl at every endpoint")
+    one.add_argument("host", nargs="*")
+    one.add_argument("--complete", action="store_true", help="each must list exactly the members that serve")
     one = verb("writer", do_writer, "a client that writes all the time")
     one.add_argument("action", choices=("start", "stop", "check"))
     one.add_argument("--writer", default="writer", help="its name, for several at once")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""An etcd client that finds its way: certificates, passwords and members as they are now."""
+"""An etcd client that finds its way: passwords and members as they are now. It trusts every server, since it measures the
+cluster; whether the hosts' own clients work is the question of clients.py."""
 
 import pathlib
 
@@ -16,7 +17,7 @@ class Client:
     def __init__(self, lab, auth=True, user="root"):
         self.lab, self.auth, self.user = lab, auth, user
         self.channel = self.token = None
-        self.authorities, self.turn = [], 0
+        self.turn = 0
 
     def close(self):
         if self.channel:
@@ -27,22 +28,6 @@ class Client:
         """Root client folders: the hosts' own as they are now, then the one kept at creation."""
         found = [h.upper / CLIENT for h in self.lab.hosts] + [self.lab.dir / "creds"]
         return [f for f in found if (f / "password").is_file()]
-
-    def trust(self):
-        """Every CA ever seen on a host, so that old and new certificates are both accepted."""
-        for host in self.lab.hosts:
-            for path in [*host.upper.glob("etc/sysconfig/deephaven/etcd/client/*/cacert.pem"),
-                         *host.upper.glob("etc/etcd/dh/*/ssl/ca.crt")]:
-                try:
-                    text = path.read_text()
-                except OSError:
-                    continue
-                if "END CERTIFICATE" in text and text not in self.authorities:
-                    self.authorities.append(text)
-        kept = self.lab.dir / "creds/cacert.pem"
-        if kept.exists() and kept.read_text() not in self.authorities:
-            self.authorities.append(kept.read_text())
-        return "".join(self.authorities)
 
     def connect(self, timeout=1.0, first=None):
         """Opens a channel to some host that takes calls, and logs in."""
@@ -65,13 +50,14 @@ class Client:
         raise OSError("no member takes calls: " + "; ".join(dict.fromkeys(errors)))
 
     def connect_to(self, host, folder, timeout):
-        cert, key = (folder / "cert.pem", folder / "key.pem") if folder else (None, None)
+        suffix = "" if folder and (folder / "cert").exists() else ".pem"
+        cert, key = (folder / f"cert{suffix}", folder / f"key{suffix}") if folder else (None, None)
         if cert and not cert.exists():
             cert = key = None
         raw = self.lab.net.connect(host.address, 2379, timeout)
         raw.settimeout(timeout)
         try:
-            self.channel = grpc.Channel(raw, grpc.tls_context(self.trust(), cert, key), host.address)
+            self.channel = grpc.Channel(raw, grpc.tls_context(cert, key), host.address)
         except BaseException:
             raw.close()
             raise

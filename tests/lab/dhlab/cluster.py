@@ -106,10 +106,11 @@ def etcdctl(lab, host, *args, endpoints=None, password=None, check=True, timeout
         for each in (lab.dir / "creds").iterdir():
             host.write(f"{at}/{each.name}", each.read_bytes(), 0o600)
         client = host.path(at)
-    env = {"ETCDCTL_API": "3", "ETCDCTL_CACERT": f"{at}/cacert.pem",
+    suffix = ".pem" if host.path(f"{at}/cacert.pem", follow=True).exists() else ""
+    env = {"ETCDCTL_API": "3", "ETCDCTL_CACERT": f"{at}/cacert{suffix}",
            "ETCDCTL_ENDPOINTS": endpoints or f"https://{host.address}:2379"}
-    if (client / "cert.pem").is_file():
-        env |= {"ETCDCTL_CERT": f"{at}/cert.pem", "ETCDCTL_KEY": f"{at}/key.pem"}
+    if (client / f"cert{suffix}").is_file():
+        env |= {"ETCDCTL_CERT": f"{at}/cert{suffix}", "ETCDCTL_KEY": f"{at}/key{suffix}"}
     else:
         env["ETCDCTL_USER"] = f"root:{password or (client / 'password').read_text().strip()}"
     return host.exec(["/usr/bin/etcdctl", *args], env=env, check=check, timeout=timeout, **kwargs)

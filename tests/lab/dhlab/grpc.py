@@ -62,9 +62,9 @@ def fields(message):
             raise ValueError(f"protobuf wire type {tag & 7} is not expected here")
 
 
-def tls_context(ca_pem, cert=None, key=None):
+def tls_context(cert=None, key=None):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(cadata=ca_pem)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     context.set_alpn_protocols(["h2"])
     if cert:
         context.load_cert_chain(cert, key)

@@ -8,7 +8,7 @@ import shutil
 import sys
 import time
 
-from . import cgroup, cluster, compile as compiler, etcd, fingerprint, paths, preconditions, provision, \
+from . import cgroup, clients, cluster, compile as compiler, etcd, fingerprint, paths, preconditions, provision, \
     rootfs, switches as sw
 from .errors import LabError
 from .host import Host
@@ -38,6 +38,7 @@ class Lab:
         self.net = Network(name)
         self.hosts = [Host(self, n, address(n)) for n in range(1, hosts + 1)]
         self.overlay, self.born, self.timings = "", 0.0, {}
+        self.proven_logins = set()  # by check_clients()
 
     @classmethod
     def open(cls, name="lab"):
@@ -260,6 +261,10 @@ class Lab:
     def etcdctl(self, host, *args, **kwargs):
         """Real etcdctl as root, run in a host against its own member."""
         return cluster.etcdctl(self, self.host(host), *args, **kwargs)
+
+    def check_clients(self, *hosts, **kwargs):
+        """The oracle: the client folders of these hosts, or of all, work. See clients.check()."""
+        clients.check(self, [self.host(h) for h in hosts] or self.hosts, **kwargs)
 
     def wait_healthy(self, count, timeout=60):
         """Until `count` voters have started and answer, with one leader."""

@@ -7,7 +7,14 @@ from .errors import LabError
 
 # Name: (values, default, meaning). Every value None means free text.
 SWITCHES = {
-    "ca": (("new", "same"), "new", "config_generator.sh makes a new CA, or keeps its own"),
+    "ca": (("new", "same"), "new", "config_generator.sh makes new keys, or keeps its own"),
+    "tls": (("one-ca", "two-cas", "intermediate", "self-signed", "self-signed-leaf", "one-cert", "auto-tls",
+             "no-key-ids"), "one-ca", "who issues the certificates of the client port and of the peers"),
+    "authority": (("fixed", "new"), "fixed", "the name that clients expect of every server is the same at each run "
+                                             "of the generator, or a new one"),
+    "client_files": (("documented", "old"), "documented", "cacert, cert, key, authority and one endpoint a line, or "
+                                                          "cacert.pem, cert.pem, key.pem and commas"),
+    "client_links": (("none", "shared"), "none", "endpoints and cacert of a client are files, or links to shared ones"),
     "id_length": (("9", "8"), "9", "characters of the cluster ID"),
     "latest": (("relative", "absolute"), "relative", "kind of the link /etc/etcd/dh/latest"),
     "client_auth": (("password", "cert"), "password", "clients log in with passwords or with "

@@ -8,7 +8,7 @@ import tarfile
 PACKAGE = "/etc/sysconfig/deephaven/etcd/dh_etcd_config.tgz"
 # Whose content the generator makes anew each time: the new member's certificates, and with a new CA what trusts it.
 CERTIFICATES = {"peer.crt", "peer.key", "server.crt", "server.key"}
-AUTHORITIES = {"ca.crt", "ca.key", "cacert.pem"}
+AUTHORITIES = {"ca.crt", "ca.key", "cacert"}
 
 
 def layout(lab, states):

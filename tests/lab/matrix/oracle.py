@@ -165,6 +165,7 @@ def check_succeeded(bench, lab, before):
     lab.wait_healthy(len(lab.hosts), timeout=30)
     check_members(lab, before)
     check_configs(lab)
+    lab.check_clients(complete=True)
     now = states(lab)
     for name, state in now.items():
         need(state["unit"] == {**state["unit"], "ActiveState": "active", "UnitFileState": "enabled",
@@ -181,6 +182,7 @@ def check_unchanged(lab, before):
     for name, state in states(lab).items():
         changes = fingerprint.undone(before.hosts[name], state)
         need(not changes, f"{name} is not what it was: " + "; ".join(changes))
+    lab.check_clients()
 
 
 # -- data -----------------------------------------------------------------------------------------

@@ -109,6 +109,7 @@ class Repair(daemon.AtWork):
         writer.check()
         need(now["keys"] == before["keys"], "keys from before the job are lost or changed")
         wait_until("both voters have the same HashKV", lambda: len(oracle.hashes(lab, lab.hosts[:2])) == 1, 20, every=0.3)
+        lab.check_clients()
         oracle.check_nothing_left(lab, but=[] if state == "succeeded" else ["dh2: a lock"])
         return state
 

@@ -160,6 +160,7 @@ class Rescue(daemon.AtWork):
         writer.check(expect_writes=0)
         self.check_keys(oracle.keys(lab), keys)
         check_restart(lab)
+        lab.check_clients()
         oracle.check_nothing_left(lab, lab.hosts[:1])
 
     def check_keys(self, found, keys):
@@ -209,6 +210,7 @@ def check_goes_on(bench, writer):
     need(oracle.members(lab) == members, f"the members were {members} and are {oracle.members(lab)}")
     need(oracle.keys(lab) == keys, "acknowledged writes from before are lost or changed")
     wait_until("both members have the same HashKV", lambda: len(oracle.hashes(lab, lab.hosts)) == 1, 20, every=0.3)
+    lab.check_clients()
     oracle.check_nothing_left(lab)
 
 

@@ -32,6 +32,7 @@ LEVELS = {
     "JOB_STUCK": (2, INFO),
 }
 SUCCEEDED, REFUSED, USAGE, FOUND, ROLLED_BACK, STUCK, BUSY = 0, 1, 2, 3, 10, 11, 75
+JOB_VERBS = {"add", "grow", "remove", "replace", "rollback", "rescue", "recover", "watch"}
 
 
 def address(number):
@@ -137,6 +138,7 @@ class LabCase(unittest.TestCase):
     """One lab for all tests of a class: `lab_options` says which."""
 
     lab_options = {}
+    clients_work = True  # False while a test has broken a client folder on purpose
 
     @classmethod
     def setUpClass(cls):
@@ -170,7 +172,13 @@ class LabCase(unittest.TestCase):
 
     # -- doing ------------------------------------------------------------------------------
     def dhetcd(self, *argv, host="dh1", timeout=300):
-        return self.lab.exec(host, ["dhetcd", *argv], check=False, timeout=timeout)
+        """After a job that has succeeded or was rolled back, the clients of every host must work."""
+        done = self.lab.exec(host, ["dhetcd", *argv], check=False, timeout=timeout)
+        verb = next((word for word in argv if not str(word).startswith("-")), None)
+        if verb in JOB_VERBS and done.returncode in (SUCCEEDED, ROLLED_BACK) and self.clients_work \
+                and not {"--no-block", "--help"} & set(argv):
+            self.lab.check_clients()
+        return done
 
     def as_user(self, user, *argv, host="dh1", timeout=300):
         return self.lab.exec(host, ["runuser", "-u", user, "--", *argv], check=False, timeout=timeout)

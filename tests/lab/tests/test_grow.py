@@ -187,7 +187,7 @@ class GrowFromElsewhere(LabCase):
                    "switches": {"ca": "same", "root_client": "all", "data_dir": "full"}}
 
     def test_grow(self):
-        before, authority = self.lab.fingerprint("dh3"), self.lab.read("dh3", f"{ROOT}/cacert.pem").strip()
+        before, authority = self.lab.fingerprint("dh3"), self.lab.read("dh3", f"{ROOT}/cacert").strip()
         with self.lab.writer() as writer:
             self.add(address(2), host="dh3")
             self.assert_voters(2)
@@ -195,10 +195,10 @@ class GrowFromElsewhere(LabCase):
             self.assert_nothing_left()
         writer.check(expect_writes=20)
         changed = [path for path in fingerprint.changed(before, self.lab.fingerprint("dh3")) if "/client/" in path]
-        self.assertEqual({path.rsplit("/", 1)[1] for path in changed}, {"endpoints", "cacert.pem"}, "its clients keep all else")
+        self.assertEqual({path.rsplit("/", 1)[1] for path in changed}, {"endpoints", "cacert"}, "its clients keep all else")
         self.assertEqual(self.lab.read("dh3", f"{ROOT}/endpoints").strip(),
-                         f"https://{address(1)}:2379,https://{address(2)}:2379")
-        self.assertIn(authority, self.lab.read("dh3", f"{ROOT}/cacert.pem"))
+                         f"https://{address(1)}:2379\nhttps://{address(2)}:2379")
+        self.assertIn(authority, self.lab.read("dh3", f"{ROOT}/cacert"))
 
 
 class GrowEtcd34(LabCase):

@@ -97,7 +97,7 @@ class OneLab(unittest.TestCase):
                                  check=False, env={"ETCD_CLIENT": user})
             self.assertEqual(done.returncode == 0, user != "acl-rw", f"{user}: {done.stderr}")
         anonymous = self.lab.exec(
-            "dh1", ["etcdctl", "--cacert=/etc/sysconfig/deephaven/etcd/client/root/cacert.pem",
+            "dh1", ["etcdctl", "--cacert=/etc/sysconfig/deephaven/etcd/client/root/cacert",
                     "--endpoints=https://10.128.1.149:2379", "get", "/schema/x"], check=False)
         self.assertNotEqual(anonymous.returncode, 0)
 
