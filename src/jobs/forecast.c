@@ -8,7 +8,7 @@
 static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
         json_t *list = json_array();
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (work_concerns(s, bits, h))
                         (void) json_array_append_new(list, json_string(h->address));
         return list;
@@ -17,9 +17,10 @@ static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
 /* A cluster of one or two has no member to spare: while one restarts, nobody may write. Three or more go on, one member
  * at a time. New nodes are restarted when all of them vote. */
 static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
-        size_t voters = work_members(w) + (f->restarts & CHANGES_NEW ? strv_length(w->nodes) : 0), restarted = 0;
+        size_t voters = work_members(w) + (f->restarts & CHANGES_NEW ? strv_length(w->request->nodes) : 0),
+               restarted = 0;
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 restarted += work_concerns(s, f->restarts, h);
         return voters <= 2 ? (unsigned) restarted * OUTAGE_SECONDS : 0;
 }
@@ -27,7 +28,7 @@ static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
 static unsigned seconds_of(Work *w, const Step *s, const StepForecast *f) {
         unsigned seconds = f->seconds > 0 ? f->seconds : 1;
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (work_concerns(s, f->restarts, h) && !f->perhaps)
                         seconds += RESTART_SECONDS;
         return seconds;
@@ -50,7 +51,7 @@ static json_t *forecast_step(Work *w, size_t i) {
         else if (s->foresee)
                 s->foresee(w, &f);
         return json_pack("{si ss ss ss? so sb sb so sb ss? si si ss? sb}", "index", (int) i + 1, "step", s->name,
-                         "title", s->title, "node", s->node > 0 ? w->nodes[s->node - 1] : NULL, "hosts",
+                         "title", s->title, "node", s->node > 0 ? w->request->nodes[s->node - 1] : NULL, "hosts",
                          hosts_of_step(w, s, s->changes | s->asks), "changes", (int) (s->changes != 0 || s->undoes),
                          "skipped", (int) f.skipped, "restarts", hosts_of_step(w, s, f.restarts), "perhaps",
                          (int) f.perhaps, "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",

@@ -10,7 +10,7 @@
  *
  * Times are estimates. NULL on OOM. */
 
-#include "work.h"
+#include "jobs/core/work.h"
 
 json_t *forecast_job(Work *w);
 

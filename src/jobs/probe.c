@@ -6,7 +6,7 @@
 #include "forecast.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/doctor/doctor.h"
-#include "steps.h"
+#include "jobs/steps/steps.h"
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
 
@@ -16,13 +16,13 @@ static void warn(Work *w, const char *fmt, ...) {
 
         va_start(ap, fmt);
         if (vasprintf(&text, fmt, ap) >= 0)
-                (void) json_array_append_new(w->warnings, json_string(text));
+                (void) json_array_append_new(w->reporter.warnings, json_string(text));
         va_end(ap);
 }
 
 /* A lock is waited for, so it refuses nothing. */
 static void warn_of_locks(Work *w) {
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (h->facts.lock.job)
                         warn(w, "%s is locked by job %s of %s: this one would wait for it", h->address,
                              h->facts.lock.job, h->facts.lock.coordinator ?: "?");
@@ -34,7 +34,7 @@ static void warn_of_version(Work *w, const json_t *cluster) {
 
         json_array_foreach (json_object_get(cluster, "members"), i, row)
                 if (json_get_string(row, "version")) /* all have the same, says the preflight */
-                        return forecast_hazards(json_get_string(row, "version"), w->warnings);
+                        return forecast_hazards(json_get_string(row, "version"), w->reporter.warnings);
 }
 
 /* Adds the cluster and the forecast to the answer. Fails if the job would be refused. */
@@ -60,7 +60,7 @@ static int probe_job(Work *w, const json_t *request, json_t *answer) {
         if (json_object_set_new(answer, "refused", json_boolean(r < 0)) < 0 ||
             json_object_set_new(answer, "cause", r < 0 ? json_string(error_text(why, r)) : json_null()) < 0 ||
             json_object_set(answer, "nodes", json_object_get(request, "nodes")) < 0 ||
-            json_object_set(answer, "hazards", w->warnings) < 0)
+            json_object_set(answer, "hazards", w->reporter.warnings) < 0)
                 return -ENOMEM;
         return 0;
 }
@@ -85,7 +85,7 @@ static int answer_to(Work *w, const json_t *request, json_t *answer, char **rete
 
         if (json_is_true(json_object_get(request, "doctor")))
                 return examine(w, answer, reterr);
-        if (w->nodes)
+        if (w->request->nodes)
                 return probe_job(w, request, answer);
         r = cluster_status(w, &cluster, reterr);
         if (r < 0)

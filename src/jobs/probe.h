@@ -4,7 +4,7 @@
 /* Probes the cluster, and what a job would do, without changing anything on any host. */
 
 #include "basic/json-util.h"
-#include "work.h"
+#include "jobs/core/work.h"
 
 /* `request` is {"nodes": […], "options": {…}}; without nodes only the cluster is probed. `dir` is an empty directory
  * that nobody else uses. The answer is always an object:

@@ -28,29 +28,29 @@ uint64_t window_needed(Work *w, const char *step) {
 int window_check(Work *w, const char *step, char **reterr) {
         uint64_t now = now_real(), needed, left;
 
-        if (w->deadline == 0)
+        if (w->request->deadline == 0)
                 return 0;
         needed = window_needed(w, step) / USEC_PER_SEC;
         if (needed == 0)
                 return 0;
-        if (w->deadline <= now)
+        if (w->request->deadline <= now)
                 return fail(reterr, -ETIME, "the window is over; ask again with a longer one, or without --until");
-        left = (w->deadline - now) / USEC_PER_SEC;
+        left = (w->request->deadline - now) / USEC_PER_SEC;
         if (needed > left)
                 return fail(reterr, -ETIME,
                             "the window is too short: from \"%s\" to the %spromotion takes about %" PRIu64
                             " s, and %" PRIu64 " s are left. Ask again with a longer one, or without --until",
-                            step, w->nodes[1] ? "last " : "", needed, left);
+                            step, w->request->nodes[1] ? "last " : "", needed, left);
         return 0;
 }
 
 int window_arm(const Work *w) {
-        struct itimerspec at = { .it_value = { .tv_sec = (time_t) (w->deadline / USEC_PER_SEC),
-                                               .tv_nsec = (long) (w->deadline % USEC_PER_SEC * 1000) } };
+        struct itimerspec at = { .it_value = { .tv_sec = (time_t) (w->request->deadline / USEC_PER_SEC),
+                                               .tv_nsec = (long) (w->request->deadline % USEC_PER_SEC * 1000) } };
         struct sigevent event = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM };
         timer_t timer;
 
-        if (w->deadline == 0)
+        if (w->request->deadline == 0)
                 return 0;
         if (timer_create(CLOCK_REALTIME, &event, &timer) < 0 || timer_settime(timer, TIMER_ABSTIME, &at, NULL) < 0)
                 return -errno;
@@ -58,7 +58,7 @@ int window_arm(const Work *w) {
 }
 
 char *window_canceled(const Work *w) {
-        if (w->deadline == 0 || now_real() < w->deadline)
+        if (w->request->deadline == 0 || now_real() < w->request->deadline)
                 return NULL;
         return strdup("the window ended before the node was promoted; ask again with a longer one, or without --until");
 }

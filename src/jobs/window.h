@@ -5,7 +5,7 @@
  * step is begun when the promotion could not be reached in it. After the promotion there is no end: it only goes
  * forward. */
 
-#include "work.h"
+#include "jobs/core/work.h"
 
 /* How long `step` and all that follow it up to the last promotion take, as the steps foresee it; 0 for those behind it.
  * Microseconds. */

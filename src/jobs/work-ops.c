@@ -4,21 +4,21 @@
 
 #include "basic/error.h"
 #include "bus/host-state.h"
-#include "hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/cluster/quorum.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
 #include "jobs/remove/remove.h"
 #include "window.h"
-#include "work.h"
+#include "jobs/core/work.h"
 
 static void set_current_step(void *world, const Step *step, unsigned index, unsigned count) {
         Work *w = world;
 
         w->step = step;
-        w->step_index = index;
-        w->step_count = count;
-        w->step_begun = now_boot();
+        w->reporter.step_index = index;
+        w->reporter.step_count = count;
+        w->reporter.step_begun = now_boot();
 }
 
 static int snapshot_before(Work *w, Host *h, char **reterr) {
@@ -35,7 +35,7 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, char *
         Work *w = world;
         int r = on_hosts(w, is_changed, snapshot_before, reterr);
 
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (r >= 0 && work_changes(step, h) &&
                     json_object_set_new(digests, h->address, json_string(h->digest)) < 0)
                         r = -ENOMEM;
@@ -44,7 +44,7 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, char *
 
 static int undo_commit(void *world, char **reterr) {
         Work *w = world;
-        const Plan *plan = plan_of(w->kind);
+        const Plan *plan = plan_of(w->request->kind);
 
         return plan->undo_commit ? plan->undo_commit(w, reterr) : 0;
 }
@@ -70,7 +70,7 @@ static const struct {
 
 /* What a step does, and for which of several nodes. */
 static char *describe_step(const Work *w, const Step *s) {
-        const char *node = s->node > 0 && w->nodes[1] ? w->nodes[s->node - 1] : NULL;
+        const char *node = s->node > 0 && w->request->nodes[1] ? w->request->nodes[s->node - 1] : NULL;
 
         return format("%s%s%s%s", s->title, node ? " (" : "", node ?: "", node ? ")" : "");
 }
@@ -84,7 +84,7 @@ static char *describe_phase(const Work *w, const TxnReport *report) {
         case TXN_PHASE_INTENT:
                 return TAKE_PTR(title);
         case TXN_PHASE_DONE:
-                span_to_string(now_boot() - w->step_begun, span);
+                span_to_string(now_boot() - w->reporter.step_begun, span);
                 return format("%s took %s", title ?: report->step->name, span);
         case TXN_PHASE_UNDO:
                 return strdup("undoing the whole job");
@@ -102,7 +102,7 @@ static void show_step(Work *w, const TxnReport *report, const char *what) {
         bool waits = report->phase == TXN_PHASE_RETRY || report->phase == TXN_PHASE_UNDO_FAILED;
         _cleanup_free_ char *text = waits ? waiting_text(report->since, report->until, report->why) : NULL;
 
-        w->undoing = w->undoing || report->phase == TXN_PHASE_UNDO;
+        w->reporter.undoing = w->reporter.undoing || report->phase == TXN_PHASE_UNDO;
         if (report->phase != TXN_PHASE_INTENT || !report->again)
                 work_status(w, text ?: what);
 }
@@ -116,7 +116,7 @@ static void report(void *world, const TxnReport *report) {
         if (report->phase == TXN_PHASE_END) /* dhetcdd logs it */
                 return;
         text = describe_phase(w, report);
-        w->phase = phases[report->phase].phase;
+        w->reporter.phase = phases[report->phase].phase;
         context = work_context(w, NULL);
         context.error = report->error;
         if (report->phase == TXN_PHASE_INTENT)
@@ -124,8 +124,8 @@ static void report(void *world, const TxnReport *report) {
         priority = phases[report->phase].priority;
         if (report->again && priority < LOG_INFO)
                 priority = LOG_INFO;
-        work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->phase);
-        show_step(w, report, text ?: w->phase);
+        work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->reporter.phase);
+        show_step(w, report, text ?: w->reporter.phase);
 }
 
 static void pause_before_retry(void *world, uint64_t usec) {

@@ -17,14 +17,14 @@
 #include "basic/error.h"
 #include "election.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/probe.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/revert.h"
 #include "jobs/recover/takeover.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "jobs/window.h"
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 #include "txn/txn-failpoints.h"
 
 enum {
@@ -65,7 +65,7 @@ static int run_job(Work *w, char **reterr) {
 static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) {
         int r = 0;
 
-        if (w->n_hosts == 0) {
+        if (w->roster.n_hosts == 0) {
                 r = work_load_plan(w, reterr);
                 if (r >= 0)
                         r = work_set_coordinator(w, reterr);
@@ -74,13 +74,13 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
         }
         if (others_were_asked(w) || txn_recall(w->transaction, JOB_TAKEOVER_NOTE))
                 r = lost_host_recall(w, without, reterr);
-        else if (job_traits(w->kind)->nodes_max > 0)
-                FOREACH_PLANNED (h, w)
-                        h->asked_lock = false;
+        else if (job_traits(w->request->kind)->nodes_max > 0)
+                FOREACH_HOST (h, w, HOSTS_ALL)
+                        h->hold = HOLD_NONE;
         if (r < 0)
                 return r;
-        FOREACH_NEW (h, w) {
-                h->promoted = work_was_begun(w, &step_promote, h->joins); /* until the member list is read */
+        FOREACH_HOST (h, w, HOSTS_NEW) {
+                host_set_promoted(h, work_was_begun(w, &step_promote, h->joins)); /* until the member list is read */
                 if (txn_is_open(w->transaction, step_that_adds(w, h->joins)) ||
                     txn_is_open(w->transaction, work_step(w, &step_promote, h->joins)))
                         cluster_note_late(w);
@@ -93,13 +93,13 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
 static int recover(Work *w, const TxnLimits *limits, bool retry, const char *without, char **reterr) {
         _cleanup_json_ json_t *records = NULL;
         const char *result = getenv("SERVICE_RESULT"), *status = getenv("EXIT_STATUS"); /* as ExecStopPost= */
-        _cleanup_free_ char *why = NULL, *what = job_phrase(job_traits(w->kind)->noun, w->nodes),
+        _cleanup_free_ char *why = NULL, *what = job_phrase(job_traits(w->request->kind)->noun, w->request->nodes),
                             *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
         bool checking; /* whether what has succeeded can be rolled back */
         TxnState state;
         int r;
 
-        w->install.cancel_fd = -1; /* no installer is begun */
+        w->installer_cancel_fd = -1; /* no installer is begun */
         r = txn_log_read(w->dir, &records, NULL, reterr);
         if (r < 0)
                 return r;
@@ -114,7 +114,7 @@ static int recover(Work *w, const TxnLimits *limits, bool retry, const char *wit
         r = recall(w, /* needs_etcd= */ !checking, without, &why);
         if (r >= 0)
                 r = takeover_prepare(w, limits, reterr);
-        else if (r == -ENOENT && w->n_hosts == 0) /* without a plan nothing was begun but the preflight */
+        else if (r == -ENOENT && w->roster.n_hosts == 0) /* without a plan nothing was begun but the preflight */
                 r = 0;
         else if (without && r == -EINVAL)
                 r = txn_end(w->transaction, TXN_STUCK, why, reterr);
@@ -129,7 +129,7 @@ static int recover(Work *w, const TxnLimits *limits, bool retry, const char *wit
 static int give_way(Work *w, const TxnLimits *limits, int r, char **reterr) {
         bool over = r != TXN_STUCK && r != -ESTALE;
 
-        if (over || job_traits(w->kind)->nodes_max == 0 || w->n_hosts == 0 || w->taken_over_from ||
+        if (over || job_traits(w->request->kind)->nodes_max == 0 || w->roster.n_hosts == 0 || w->taken_over_from ||
             takeover_was_lost(w) <= 0)
                 return r;
         work_no_cancel(w);
@@ -151,7 +151,7 @@ static int revert(Work *w, const TxnLimits *limits, char **reterr) {
         r = recall(w, /* needs_etcd= */ true, NULL, &why);
         checking = r >= 0;
         if (r >= 0)
-                r = work_check_revert(w, w->force, &why);
+                r = work_check_revert(w, w->request->force, &why);
         if (r >= 0)
                 return txn_revert(w->transaction, "rolled back after it had succeeded", reterr);
 

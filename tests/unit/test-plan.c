@@ -5,8 +5,8 @@
 #include "basic/files/fs.h"
 #include "jobs/forecast.h"
 #include "jobs/preflight/preflight.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "jobs/window.h"
 #include "test-util.h"
 
@@ -156,13 +156,13 @@ static Work *make_addition(const char *const *nodes, const char *options) {
 static char *joined_nodes(const Work *w) {
         _cleanup_strv_ char **nodes = NULL;
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 assert_return_code(strv_append(&nodes, h->address), 0);
         return strv_join(nodes, " ");
 }
 
 static const Host *find_new(const Work *w, unsigned place) {
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->joins == place)
                         return h;
         return NULL;
@@ -239,12 +239,12 @@ static void test_hosts(void **state) {
                 assert_int_equal(work_members(w), members->n);
                 assert_string_equal(new->name, table[i].new);
                 assert_string_equal(new->address, table[i].nodes[0]);
-                assert_false(new->member);
-                FOREACH_HOST (h, w) {
+                assert_false(host_is_member(new));
+                FOREACH_HOST (h, w, HOSTS_PRESENT) {
                         assert_true(h->number > number);
                         number = h->number;
-                        assert_int_equal(h->joins > 0, !h->member);
-                        assert_int_equal(h->member_id != 0, h->member);
+                        assert_int_equal(h->joins > 0, !host_is_member(h));
+                        assert_int_equal(h->member_id != 0, host_is_member(h));
                 }
         }
 }

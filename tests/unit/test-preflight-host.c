@@ -21,7 +21,7 @@ static Work *make_addition(void) {
 
         assert_return_code(work_new_probe(request, "/nonexistent", -1, &w, NULL), 0);
         assert_return_code(preflight_plan_hosts(w, &members, NULL), 0);
-        w->cluster_id = strdup("c1");
+        w->roster.cluster_id = strdup("c1");
         return w;
 }
 
@@ -106,7 +106,7 @@ static void test_member(void **state) {
                                                    table[i].cluster, table[i].config);
                 _cleanup_(host_facts_done) HostFacts facts = parse(text);
 
-                FOREACH_MEMBER (h, w) {
+                FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                         int r = preflight_member(w, h, &facts, &why);
 
                         if (r != table[i].error || (why && !strstr(why, table[i].words)))

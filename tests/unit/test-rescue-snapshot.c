@@ -4,8 +4,8 @@
 
 #include "basic/files/fs.h"
 #include "jobs/rescue/rescue.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "test-util.h"
 
 static char dir[] = "/tmp/test-rescue-snapshot-XXXXXX", *file;

@@ -6,8 +6,8 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */
 #define EARLY_VOTERS_MIN 3U
@@ -15,7 +15,7 @@
 
 /* The node of the present step. The early step is for the job's first node. */
 static Host *learner_host(Work *w) {
-        FOREACH_NEW (h, w)
+        FOREACH_HOST (h, w, HOSTS_NEW)
                 if (h->joins == (w->step->node ?: 1))
                         return h;
         return NULL;

@@ -5,8 +5,8 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "deephaven/authorities.h"
 #include "deephaven/package.h"
 
@@ -32,7 +32,7 @@ static int has_every_config(const PackageInfo *package, char **reterr) {
 static char **all_nodes(const Work *w) {
         _cleanup_strv_ char **nodes = NULL;
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->number > 0 && strv_append(&nodes, h->address) < 0)
                         return NULL;
         return TAKE_PTR(nodes);
@@ -45,9 +45,9 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
 
         if (!nodes)
                 return -ENOMEM;
-        if (!streq(package->cluster_id, w->cluster_id))
+        if (!streq(package->cluster_id, w->roster.cluster_id))
                 return fail(reterr, -EUCLEAN, "the package is of cluster %s instead of %s",
-                            package->cluster_id ?: "(none)", w->cluster_id);
+                            package->cluster_id ?: "(none)", w->roster.cluster_id);
         if (strv_length(package->nodes) != strv_length(nodes))
                 return fail(reterr, -EUCLEAN, "the package lists %zu nodes instead of %zu", strv_length(package->nodes),
                             strv_length(nodes));
@@ -65,7 +65,7 @@ static int present_authorities(Work *w, char **ret, char **reterr) {
 
         if (r < 0)
                 return r;
-        FOREACH_MEMBER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_free_ char *missing = NULL, *joined = NULL;
 
                 r = authorities_missing(all ?: "", h->facts.authorities ?: "", &missing, reterr);
@@ -89,7 +89,7 @@ static int generate_package(Work *w, char **reterr) {
         return r < 0 ? r
                      : host_change(work_this_host(w)->client, HOST_METHOD(Generate), w->job, step_generate.name,
                                    json_pack("{so ss ss}", "servers", json_from_strv(servers), "cluster_id",
-                                             w->cluster_id, "authorities", authorities),
+                                             w->roster.cluster_id, "authorities", authorities),
                                    w->config->step_timeout_usec, reterr);
 }
 

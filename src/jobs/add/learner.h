@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* Whether the learner is alive and in sync now: it applies an entry that the leader writes for this, with all before
  * it, and its unit is not restarted meanwhile. etcd itself promotes a learner that is dead or 10 % behind. 1 in sync;

@@ -2,7 +2,7 @@
 
 #include "basic/cleanup.h"
 #include "jobs/recover/undo-job.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 /* clang-format off */
 #define ADDITION                                                                                                       \

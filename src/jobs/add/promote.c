@@ -6,7 +6,7 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "learner.h"
 
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
@@ -22,7 +22,7 @@ static int find_new_member(Work *w, char **reterr) {
 static int has_vote(Work *w, char **reterr) {
         int r = find_new_member(w, reterr);
 
-        return r < 0 ? r : work_node(w)->promoted;
+        return r < 0 ? r : work_node(w)->role == ROLE_JOINED;
 }
 
 /* The job has happened where all of its nodes vote. */
@@ -32,8 +32,8 @@ static int promote_happened(void *world, char **reterr) {
 
         if (r >= 0)
                 r = has_vote(w, reterr);
-        FOREACH_NEW (h, w)
-                if (r > 0 && !h->promoted)
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                if (r > 0 && h->role != ROLE_JOINED)
                         r = 0;
         return r;
 }

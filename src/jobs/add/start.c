@@ -4,8 +4,8 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 
 static int start_apply(void *world, char **reterr) {
         Work *w = world;

@@ -7,7 +7,7 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "learner.h"
 
 #define PROGRESS_INTERVAL USEC_PER_SEC

@@ -6,8 +6,8 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "deephaven/authorities.h"
 #include "deephaven/package.h"
 
@@ -27,7 +27,7 @@ static int trust_new_ca_check(void *world, char **reterr) {
         Work *w = world;
         int r = read_authorities(w, &authorities, reterr);
 
-        FOREACH_MEMBER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_free_ char *missing = NULL;
 
                 if (r >= 0)

@@ -8,10 +8,10 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
-#include "finish.h"
+#include "jobs/steps/finish.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "deephaven/package.h"
 
 static int deliver(Work *w, Host *h, char **reterr) {
@@ -34,7 +34,7 @@ static int deliver(Work *w, Host *h, char **reterr) {
 static unsigned place_in_package(Work *w, const Host *node) {
         unsigned place = 0;
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 place += h->number > 0 && h->number <= node->number;
         return place;
 }
@@ -64,7 +64,7 @@ static int unpack_on_host(Work *w, Host *h, char **reterr) {
 /* etcd joins only with an empty data directory. */
 static int prepare_data(Work *w, Host *h, char **reterr) {
         return host_change(h->client, HOST_METHOD(PrepareDataDirectory), w->job, step_unpack.name,
-                           json_pack("{sb}", "move_aside", (int) w->move_data_aside), CALL_TIMEOUT, reterr);
+                           json_pack("{sb}", "move_aside", (int) w->request->move_data_aside), CALL_TIMEOUT, reterr);
 }
 
 static int check_new(Work *w, Host *h, char **reterr) {
@@ -82,8 +82,10 @@ static int check_new(Work *w, Host *h, char **reterr) {
         if (!streq(facts->config.initial_advertise_peer_urls, h->peer_url))
                 return fail(reterr, -EUCLEAN, "%s: %s advertises '%s' instead of %s", h->address, DH_ETCD_CONFIG,
                             facts->config.initial_advertise_peer_urls ?: "", h->peer_url);
-        if (!streq(facts->config.initial_cluster_token, w->cluster_id) || !streq(facts->cluster_id, w->cluster_id))
-                return fail(reterr, -EUCLEAN, "%s: %s is not of cluster %s", h->address, DH_ETCD_LATEST, w->cluster_id);
+        if (!streq(facts->config.initial_cluster_token, w->roster.cluster_id) ||
+            !streq(facts->cluster_id, w->roster.cluster_id))
+                return fail(reterr, -EUCLEAN, "%s: %s is not of cluster %s", h->address, DH_ETCD_LATEST,
+                            w->roster.cluster_id);
         return 0;
 }
 

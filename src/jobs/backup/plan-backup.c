@@ -6,7 +6,7 @@
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/preflight/preflight.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 /* One that does not answer is left out, and so is waited for only once. */
 static int plan_voter(Work *w, const EtcdMember *m) {

@@ -47,7 +47,7 @@ char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address,
 static const char *address_in_plan(uint64_t member_id, const void *userdata) {
         const Work *w = userdata;
 
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->member_id == member_id)
                         return h->address;
         return NULL;

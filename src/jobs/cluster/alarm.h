@@ -3,7 +3,7 @@
 
 /* What etcd's alarms mean, and how to clear them: a cluster with an alarm refuses writes, but it is not lost. */
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* The address of a member, or NULL; borrowed. */
 typedef const char *(*AlarmAddress)(uint64_t member_id, const void *userdata);

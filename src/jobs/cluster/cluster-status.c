@@ -246,7 +246,7 @@ int cluster_status(Work *w, json_t **ret, char **reterr) {
 
         r = w->etcd ? 0 : preflight_open_etcd(w, &facts, reterr);
         if (r >= 0)
-                r = preflight_endpoints(&c.endpoints, reterr);
+                r = root_client_endpoints(&c.endpoints, reterr);
         if (r < 0)
                 return r;
         r = etcd_client_set_voters(w->etcd, c.endpoints);

@@ -15,32 +15,22 @@ bool cluster_may_pass(int error) {
                error == -ETIMEDOUT || error == -EHOSTDOWN;
 }
 
-int cluster_persist(Work *w, int (*ask)(Work *w, void *userdata, char **reterr), void *userdata, char **reterr) {
-        uint64_t until = 0;
+int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) {
+        const Retry retry = {
+                .timeout = HOST_UNREACHABLE_USEC,
+                .interval = USEC_PER_SEC,
+                .is_transient = cluster_may_pass,
+                .announce = true,
+        };
 
-        for (;;) {
-                _cleanup_free_ char *why = NULL;
-                int r = ask(w, userdata, &why);
-
-                if (r >= 0)
-                        return r;
-                if (!cluster_may_pass(r) || (until > 0 && now_boot() >= until))
-                        return fail(reterr, r, "%s", error_text(why, r));
-                if (until == 0) {
-                        until = now_boot() + HOST_UNREACHABLE_USEC;
-                        work_progress(w, "trying again for %u s: %s", HOST_UNREACHABLE_SECONDS, error_text(why, r));
-                }
-                r = work_sleep(w, USEC_PER_SEC);
-                if (r < 0)
-                        return r;
-        }
+        return work_retry(w, &retry, ask, userdata, reterr);
 }
 
 int cluster_leader(Work *w, Host **ret, char **reterr) {
         _cleanup_free_ char *last = NULL;
         uint64_t leader = 0;
 
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
                 _cleanup_free_ char *why = NULL;
                 int r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, &why);
@@ -75,10 +65,10 @@ static int members_of(Work *w, const Host *voter, EtcdMembers **ret, char **rete
                 r = etcd_member_list(w->etcd, voter->client_url, /* linearizable= */ true, ETCD_TIMEOUT, ret, reterr);
         if (r < 0)
                 return r;
-        FOREACH_NEW (h, w) {
+        FOREACH_HOST (h, w, HOSTS_NEW) {
                 const EtcdMember *m = h->member_id != 0 ? etcd_members_find_id(*ret, h->member_id) : NULL;
 
-                h->promoted = m && !m->learner;
+                host_set_promoted(h, m && !m->learner);
         }
         return 0;
 }
@@ -89,13 +79,12 @@ int cluster_members(Work *w, EtcdMembers **ret, char **reterr) {
 
         /* Those last that may have got their vote since the newest list. */
         for (int voters = 1; voters >= 0; voters--)
-                FOREACH_HOST (h, w) {
+                FOREACH_HOST (h, w, HOSTS_PRESENT) {
                         _cleanup_free_ char *why = NULL;
                         int r;
 
                         /* Who takes a job over does not know yet which of the new nodes are members. */
-                        if (h->number == 0 || (h->member_id == 0 && !w->taken_over_from) ||
-                            (h->member || h->promoted) != voters)
+                        if (h->number == 0 || (h->member_id == 0 && !w->taken_over_from) || host_votes(h) != voters)
                                 continue;
                         r = members_of(w, h, ret, &why);
                         if (r >= 0 || r == -ECANCELED)
@@ -122,7 +111,7 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, c
         if (r != -EHOSTDOWN)
                 return r < 0 ? fail(reterr, r, "%s", error_text(first, r)) : r;
 
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 int k;
 
                 if (h == leader || h == but)
@@ -174,16 +163,16 @@ static int check_member(const EtcdMembers *m, const Host *h, char **reterr) {
 int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, char **reterr) {
         size_t expected = 0;
 
-        FOREACH_PLANNED (h, w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
                 int r;
 
-                if (h->leaves && !h->member) { /* it has left, or is dead and about to */
+                if (h->role == ROLE_LEFT) { /* it has left, or is dead and about to */
                         expected += !with_new && etcd_members_find_id(m, h->member_id);
                         continue;
                 }
                 if (h->number == 0 || (h->joins > 0 && !with_new))
                         continue;
-                if (h->lost && !etcd_members_find_peer(m, h->peer_url))
+                if (host_is_lost(h) && !etcd_members_find_peer(m, h->peer_url))
                         continue; /* somebody has taken it out of the cluster */
                 r = check_member(m, h, reterr);
                 if (r < 0)

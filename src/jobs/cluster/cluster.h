@@ -3,7 +3,7 @@
 
 /* What several steps ask of the etcd cluster. All errors say endpoint or host. */
 
-#include "jobs/work.h"
+#include "jobs/core/retry.h"
 
 #define CAUGHT_UP_MARGIN 10U /* entries: what a healthy voter may lag under load between two questions */
 #define VOTER_LAG_MAX 1000U  /* entries a voter may be behind and still be called healthy */
@@ -12,8 +12,7 @@
 bool cluster_may_pass(int error);
 /* Retries after transient errors for up to 15 s, as calls to a briefly unreachable host do. Returns 0 or more, or the
  * last error. */
-int cluster_persist(Work *w, int (*ask)(Work *w, void *userdata, char **reterr), void *userdata,
-                    char **reterr) _must_check_;
+int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) _must_check_;
 
 /* The voter that leads, as all voters that answer say. -EHOSTDOWN where none does, or they disagree. */
 int cluster_leader(Work *w, Host **ret, char **reterr) _must_check_;

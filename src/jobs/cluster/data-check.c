@@ -33,7 +33,7 @@ int data_check(Work *w, char **reterr) {
 
         if (!key)
                 return 0;
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 int r = etcd_has_key(w->etcd, h->client_url, key, revision, ETCD_TIMEOUT, reterr);
 
                 if (r < 0)
@@ -50,7 +50,7 @@ int data_check(Work *w, char **reterr) {
 }
 
 int data_check_quota(Work *w, char **reterr) {
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_free_ char *why = NULL;
                 uint64_t quota, size;
                 int r = etcd_quota(w->etcd, h->client_url, ETCD_TIMEOUT, &quota, &size, &why);

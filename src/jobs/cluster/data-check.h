@@ -3,7 +3,7 @@
 
 /* Proof that the cluster still has the data it had before the job, and room for more. */
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* Remembers one existing key in the transaction's log: its name and the data's revision, never its value. */
 int data_remember(Work *w, char **reterr) _must_check_;

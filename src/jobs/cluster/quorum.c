@@ -137,14 +137,14 @@ static bool is_silent(const Quorum *q, const Host *h) {
 
 /* etcd changes no members where too few of them would be connected then. */
 static char *advice_on_silent(Work *w, const Quorum *q) {
-        FOREACH_PLANNED (h, w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
                 _cleanup_free_ char *without = NULL;
 
-                if (h->lost && is_silent(q, h))
+                if (host_is_lost(h) && is_silent(q, h))
                         return format("%s does not answer. Bring it back, or take it out of the cluster: "
                                       "etcdctl.sh member remove %" PRIx64,
                                       h->address, h->member_id);
-                if (h->lost || (!h->unreachable && !is_silent(q, h)))
+                if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(q, h)))
                         continue;
                 if (!h->this_host)
                         without = format(". Where it never comes back: dhetcd recover --without=%s %s", h->address,
@@ -159,7 +159,7 @@ static char *advice_on_silent(Work *w, const Quorum *q) {
 static bool votes(Work *w, const Host *h) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 
-        return h->member || h->promoted ||
+        return host_votes(h) ||
                (h->joins > 0 && h->client_url && etcd_status(w->etcd, h->client_url, ASK_TIMEOUT, &status, NULL) >= 0 &&
                 !status.learner);
 }
@@ -171,7 +171,7 @@ char *quorum_advice(Work *w) {
 
         if (!w->etcd)
                 return NULL;
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (votes(w, h) && quorum_add(&q, h->address, h->client_url, h->peer_url) < 0)
                         return NULL;
         lost = q.n > 1 ? quorum_is_lost(w, &q) : quorum_ask(w, &q); /* a single voter needs no rescue to start */

@@ -3,7 +3,7 @@
 
 /* Whether the cluster still has a quorum, judged without one: nothing here needs a token, which only a quorum gives. */
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 typedef enum QuorumAnswer {
         QUORUM_SILENT,    /* nothing answers there */

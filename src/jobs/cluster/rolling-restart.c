@@ -50,7 +50,7 @@ static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
 
 /* Another voter that is in quorum now. */
 static Host *successor_of(Work *w, const Host *leader) {
-        FOREACH_VOTER (h, w)
+        FOREACH_HOST (h, w, HOSTS_VOTERS)
                 if (h != leader && cluster_caught_up(w, h, CAUGHT_UP_MARGIN, NULL, NULL, NULL) > 0)
                         return h;
         return NULL;
@@ -94,7 +94,7 @@ int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, c
         if (r < 0)
                 return r;
 
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 if (h == leader || !wanted(w, h))
                         continue;
                 r = restart_member(w, step, h, reterr);

@@ -13,9 +13,9 @@
 static int add_examined_host(Work *w, const char *address) {
         Host *h;
 
-        if (!address || address_check(address) < 0 || w->n_hosts >= HOSTS_MAX)
+        if (!address || address_check(address) < 0 || w->roster.n_hosts >= HOSTS_MAX)
                 return 0;
-        FOREACH_PLANNED (known, w)
+        FOREACH_HOST (known, w, HOSTS_ALL)
                 if (streq(known->address, address))
                         return 0;
         return work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h);
@@ -99,13 +99,13 @@ static json_t *examine_host(Work *w, Host *h) {
 
 /* Examines them in turn; the list may grow meanwhile by the coordinators of their locks. */
 static int examine_hosts(Work *w, json_t *hosts) {
-        for (size_t i = 0; i < w->n_hosts; i++) {
-                json_t *host = examine_host(w, w->hosts + i);
+        for (size_t i = 0; i < w->roster.n_hosts; i++) {
+                json_t *host = examine_host(w, w->roster.hosts + i);
                 int r;
 
                 if (json_array_append_new(hosts, host) < 0)
                         return -ENOMEM;
-                r = add_examined_host(w, w->hosts[i].facts.lock.coordinator);
+                r = add_examined_host(w, w->roster.hosts[i].facts.lock.coordinator);
                 if (r < 0)
                         return r;
         }

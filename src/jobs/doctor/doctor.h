@@ -8,7 +8,7 @@
  *          "hosts": [ { "address", "this_host": bool, "facts": null | as host_examine() has them, "error": s|null,
  *                       "admin": null | { "user", "uid", "gid" }, "admin_error": s|null } ] } */
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 #define DOCTOR_DAYS 30 /* before a certificate ends */
 

@@ -9,8 +9,8 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "bus/names.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "deephaven/cluster-cnf.h"
 #include "deephaven/installer.h"
 
@@ -21,7 +21,7 @@
 
 /* Finds the job's nodes that cluster.cnf does not name as etcd nodes yet; none if that cannot be determined. */
 static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" CNF_FILE, w->install.dir), *text = NULL;
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, w->request->install.dir), *text = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_strv_ char **missing = NULL;
         size_t size;
@@ -38,7 +38,7 @@ static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
                            path);
                 return 0;
         }
-        STRV_FOREACH (node, w->nodes) {
+        STRV_FOREACH (node, w->request->nodes) {
                 unsigned n = cluster_cnf_node_of_host(cnf, *node);
 
                 if ((n == 0 || !cluster_cnf_is_etcd(cnf, n)) && strv_append(&missing, *node) < 0)
@@ -50,7 +50,7 @@ static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
 
 /* "dhetcd cnf add", as the owner of the folder: nobody's rights are lent to who can change what is in it. */
 static int extend_cnf(Work *w, char **reterr) {
-        _cleanup_free_ char *option = format("--installer-dir=%s", w->install.dir);
+        _cleanup_free_ char *option = format("--installer-dir=%s", w->request->install.dir);
         const char *const words[] = { DHETCD_BIN_DIR "/dhetcd", "cnf", "add", option };
         _cleanup_strv_ char **missing = NULL, **argv = NULL;
         _cleanup_(installer_done) Installer i = {};
@@ -59,7 +59,7 @@ static int extend_cnf(Work *w, char **reterr) {
 
         if (r < 0 || !missing)
                 return r;
-        r = installer_find(w->install.dir, &i, reterr);
+        r = installer_find(w->request->install.dir, &i, reterr);
         if (r < 0)
                 return r;
         for (size_t k = 0; k < ELEMENTSOF(words) && r >= 0; k++)
@@ -93,7 +93,7 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
         if (r < 0)
                 return r;
         installer_done(i);
-        r = installer_find(w->install.dir, i, reterr);
+        r = installer_find(w->request->install.dir, i, reterr);
         if (r >= 0 && path_exists(i->script) <= 0)
                 return fail(reterr, -ENOENT, "the jar did not make %s", i->script);
         return r;
@@ -133,7 +133,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
 static int run_all(Work *w, bool expects, char **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
-        int r = installer_find(w->install.dir, &i, reterr);
+        int r = installer_find(w->request->install.dir, &i, reterr);
 
         if (r >= 0 && i.jar)
                 r = run_jar(w, &i, deadline, reterr);
@@ -149,16 +149,16 @@ static int abandon(void *world, char **reterr) {
 static int install_check(void *world, char **reterr) {
         const Work *w = world;
         _cleanup_(installer_done) Installer i = {};
-        int r = installer_find(w->install.dir, &i, reterr);
+        int r = installer_find(w->request->install.dir, &i, reterr);
 
         return r < 0 ? r : 1;
 }
 
 static int install_apply(void *world, char **reterr) {
         Work *w = world;
-        int r = job_traits(w->kind)->adds ? extend_cnf(w, reterr) : 0;
+        int r = job_traits(w->request->kind)->adds ? extend_cnf(w, reterr) : 0;
 
-        return r < 0 ? r : run_all(w, w->install.expects || w->kind == JOB_GROW, reterr);
+        return r < 0 ? r : run_all(w, w->request->install.expects || w->request->kind == JOB_GROW, reterr);
 }
 
 const Step step_install = {
@@ -173,13 +173,13 @@ static int left(const Work *w, int error, char **reterr) {
         return fail(reterr, error,
                     "the nodes are members, but the installer was not run to its end, as the job was interrupted. Run "
                     "it: dhetcd install --installer-dir='%s'",
-                    w->install.dir);
+                    w->request->install.dir);
 }
 
 int install_end_elsewhere(Work *w, const char *text, char **reterr) {
         _cleanup_free_ char *why = NULL;
 
-        if (w->kind != JOB_GROW || txn_recall(w->transaction, COMPLETE))
+        if (w->request->kind != JOB_GROW || txn_recall(w->transaction, COMPLETE))
                 return txn_end(w->transaction, TXN_SUCCEEDED, text, reterr);
         (void) left(w, -EINTR, &why);
         return txn_end(w->transaction, TXN_FAILED, why, reterr);
@@ -192,7 +192,7 @@ static int install_again_check(void *world, char **reterr) {
 
         if (txn_recall(w->transaction, COMPLETE))
                 return skip_step(reterr, "it has run to its end");
-        return w->install.cancel_fd >= 0 && !program_is_canceled(w) ? 1 : left(w, -ECANCELED, reterr);
+        return w->installer_cancel_fd >= 0 && !program_is_canceled(w) ? 1 : left(w, -ECANCELED, reterr);
 }
 
 static int install_again_apply(void *world, char **reterr) {
@@ -203,7 +203,7 @@ static int install_again_apply(void *world, char **reterr) {
                                reterr, r,
                                "the nodes are members, and the installer's last run failed. When that is fixed, run "
                                "\"dhetcd install --installer-dir='%s'\"",
-                               w->install.dir)
+                               w->request->install.dir)
                      : r;
 }
 

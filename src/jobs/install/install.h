@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 #include "deephaven/installer-output.h"
 
 /* One program of the installer, as the owner of its folder. Nobody here knows what it does: it changes this host and

@@ -74,7 +74,7 @@ static int on_output(sd_event_source *source, int fd, uint32_t events, void *use
 bool program_is_canceled(const Work *w) {
         struct signalfd_siginfo si;
 
-        return read(w->install.cancel_fd, &si, sizeof(si)) == (ssize_t) sizeof(si) && si.ssi_code != SI_TIMER;
+        return read(w->installer_cancel_fd, &si, sizeof(si)) == (ssize_t) sizeof(si) && si.ssi_code != SI_TIMER;
 }
 
 static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *userdata) {
@@ -139,8 +139,8 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
         k = fcntl(r->fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
         if (k >= 0)
                 k = sd_event_add_io(event, NULL, r->fd, EPOLLIN, on_output, r);
-        if (k >= 0 && r->w->install.cancel_fd >= 0)
-                k = sd_event_add_io(event, NULL, r->w->install.cancel_fd, EPOLLIN, on_cancel, r);
+        if (k >= 0 && r->w->installer_cancel_fd >= 0)
+                k = sd_event_add_io(event, NULL, r->w->installer_cancel_fd, EPOLLIN, on_cancel, r);
         if (k >= 0)
                 k = installer_unit_message(r, p, fds[1], &m);
         close(fds[1]); /* the message has its own copy of it */

@@ -20,15 +20,15 @@ static int urls_of(const Work *w, const Host *h, char ***ret) {
         _cleanup_strv_ char **urls = NULL;
         int r = 0;
 
-        FOREACH_NEW (n, w) {
+        FOREACH_HOST (n, w, HOSTS_NEW) {
                 if (n == h)
                         continue;
-                if (r >= 0 && (h->joins > 0 || h->member))
+                if (r >= 0 && (h->joins > 0 || host_is_member(h)))
                         r = append_url(&urls, n->address, DH_ETCD_PEER_PORT);
                 if (r >= 0 && h->this_host)
                         r = append_url(&urls, n->address, DH_ETCD_CLIENT_PORT);
         }
-        FOREACH_MEMBER (m, w)
+        FOREACH_HOST (m, w, HOSTS_MEMBERS)
                 if (r >= 0 && h->joins > 0)
                         r = strv_append(&urls, m->peer_url);
         *ret = TAKE_PTR(urls);
@@ -37,7 +37,7 @@ static int urls_of(const Work *w, const Host *h, char ***ret) {
 
 /* Nobody listens yet on a new node, whose kernel then says so; a member listens. */
 static bool is_reached(const Work *w, const char *address, const char *word) {
-        return streq(word, CONNECTED) || (streq(word, REFUSED) && strv_contains(w->nodes, address));
+        return streq(word, CONNECTED) || (streq(word, REFUSED) && strv_contains(w->request->nodes, address));
 }
 
 int preflight_connect(Work *w, Host *h, char **reterr) {

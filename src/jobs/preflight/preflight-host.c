@@ -62,7 +62,7 @@ static int check_certificates(const Host *h, const HostFacts *facts, char **rete
 }
 
 int preflight_member(const Work *w, const Host *h, const HostFacts *facts, char **reterr) {
-        const char *id = facts->cluster_id, *token = facts->config.initial_cluster_token ?: w->cluster_id;
+        const char *id = facts->cluster_id, *token = facts->config.initial_cluster_token ?: w->roster.cluster_id;
         int r;
 
         if (!facts->has_config)
@@ -74,9 +74,9 @@ int preflight_member(const Work *w, const Host *h, const HostFacts *facts, char 
         if (r < 0)
                 return r;
         /* A member that has data needs no token; initial-cluster and its state it will get. */
-        if (!streq(id, w->cluster_id) || !streq(token, w->cluster_id))
+        if (!streq(id, w->roster.cluster_id) || !streq(token, w->roster.cluster_id))
                 return fail(reterr, -EUCLEAN, "%s: %s is of cluster '%s', not '%s'", h->address, DH_ETCD_LATEST,
-                            streq(id, w->cluster_id) ? token : id ?: "", w->cluster_id);
+                            streq(id, w->roster.cluster_id) ? token : id ?: "", w->roster.cluster_id);
         if (!streq(facts->config.name, h->name))
                 return fail(reterr, -EUCLEAN, "%s: %s says it is '%s', the member list says '%s'", h->address,
                             DH_ETCD_CONFIG, facts->config.name ?: "", h->name);
@@ -106,7 +106,8 @@ static int check_ports(const char *address, const HostFacts *facts, char **reter
 }
 
 int preflight_new(const Work *w, const char *address, const HostFacts *facts, uint64_t db_size, char **reterr) {
-        const json_t *place = w->cluster_id ? json_object_get(facts->data_directories, w->cluster_id) : NULL;
+        const json_t *place =
+                w->roster.cluster_id ? json_object_get(facts->data_directories, w->roster.cluster_id) : NULL;
         uint64_t free_bytes = (uint64_t) json_get_integer(place, "free_bytes", facts->data_parent_free_bytes);
         const char *state = json_get_string(place, "state"), *active = facts->unit.active_state;
         int r;
@@ -121,19 +122,19 @@ int preflight_new(const Work *w, const char *address, const HostFacts *facts, ui
                             DH_ETCD_UNIT, DH_ETCD_UNIT);
         if (facts->data_directory.refused)
                 return fail(reterr, -EACCES, "%s: %s", address, facts->data_directory.refused);
-        if (streq(state, "in-use") && !w->move_data_aside)
+        if (streq(state, "in-use") && !w->request->move_data_aside)
                 return fail(reterr, -ENOTEMPTY,
                             "%s: the data directory %s/%s is not empty, etcd would not join with it (page, "
                             "Troubleshooting). "
                             "Check what is in it, or add the node with --move-data-aside",
-                            address, DH_ETCD_DATA_PARENT, w->cluster_id);
+                            address, DH_ETCD_DATA_PARENT, w->roster.cluster_id);
         if (free_bytes < 2 * db_size + DISK_MARGIN)
                 return fail(reterr, -ENOSPC,
                             "%s: %" PRIu64 " MiB are free for etcd's data, %" PRIu64
                             " MiB are needed. Make room on the file system of " DH_ETCD_DATA_PARENT
                             "%s%s, see \"df -h\" there",
                             address, free_bytes >> 20, (2 * db_size + DISK_MARGIN) >> 20, place ? "/" : "",
-                            place ? w->cluster_id : "");
+                            place ? w->roster.cluster_id : "");
         return check_ports(address, facts, reterr);
 }
 

@@ -57,10 +57,10 @@ int preflight_proxy(const Work *w, const char *address, const HostFacts *facts, 
 
         if (!exempt)
                 return 0;
-        FOREACH_MEMBER (h, w)
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (r >= 0)
                         r = check_exempt(exempt, address, h->address, reterr);
-        for (size_t i = 0; w->nodes[i] && r >= 0; i++)
-                r = check_exempt(exempt, address, w->nodes[i], reterr);
+        for (size_t i = 0; w->request->nodes[i] && r >= 0; i++)
+                r = check_exempt(exempt, address, w->request->nodes[i], reterr);
         return r;
 }

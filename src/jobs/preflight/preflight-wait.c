@@ -9,7 +9,7 @@
 typedef int (*LockQuery)(Work *w, void *userdata, char **ret_by, char **reterr);
 
 static int wait_while(Work *w, LockQuery ask, void *userdata, char **reterr) {
-        uint64_t deadline = now_boot() + w->wait_timeout;
+        uint64_t deadline = now_boot() + w->request->wait_timeout;
 
         for (;;) {
                 _cleanup_free_ char *by = NULL;
@@ -17,7 +17,7 @@ static int wait_while(Work *w, LockQuery ask, void *userdata, char **reterr) {
 
                 if (r <= 0)
                         return r;
-                if (!w->transaction || !w->wait || now_boot() >= deadline) /* a probe never waits */
+                if (!w->transaction || !w->request->wait || now_boot() >= deadline) /* a probe never waits */
                         return fail(reterr, -EBUSY, "%s", by);
                 work_waits(w, deadline, by);
                 r = work_sleep(w, USEC_PER_SEC);

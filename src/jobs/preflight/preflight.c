@@ -12,8 +12,8 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/data-check.h"
 #include "jobs/cluster/quorum.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "jobs/window.h"
 
 #define LEARNERS_SINCE "3.4"
@@ -57,7 +57,7 @@ static int check_member_entry(const Work *w, const EtcdMember *m, char ret_addre
                         " --peer-urls=https://ADDRESS:%u\", and write the same as initial-advertise-peer-urls into "
                         "its config.yaml",
                         m->name, m->id, DH_ETCD_PEER_PORT);
-        if (strv_contains(w->nodes, ret_address))
+        if (strv_contains(w->request->nodes, ret_address))
                 return fail(reterr, -EEXIST, "%s is a member of the cluster already ('%s'); name the others alone",
                             ret_address, m->name);
         return 0;
@@ -105,7 +105,7 @@ static bool is_voting_node(const Work *w, const EtcdMember *m) {
         uint16_t port;
 
         return !m->learner && *m->name && m->peer_urls && m->peer_urls[0] &&
-               address_from_url(m->peer_urls[0], address, &port) >= 0 && strv_contains(w->nodes, address);
+               address_from_url(m->peer_urls[0], address, &port) >= 0 && strv_contains(w->request->nodes, address);
 }
 
 /* As long as a member may need that is being restarted. */
@@ -138,7 +138,7 @@ static int find_present(Work *w, const EtcdMembers *members, char **reterr) {
 
         for (size_t i = 0; i < members->n; i++)
                 found += is_voting_node(w, members->items + i);
-        if (found < strv_length(w->nodes))
+        if (found < strv_length(w->request->nodes))
                 return 0;
         for (size_t i = 0; i < members->n && r >= 0; i++)
                 if (is_voting_node(w, members->items + i))
@@ -152,7 +152,7 @@ bool preflight_is_old_member(const Work *w, const EtcdMember *m) {
         uint16_t port;
 
         STRV_FOREACH (url, m->peer_urls)
-                if (address_from_url(*url, found, &port) >= 0 && streq(found, w->old))
+                if (address_from_url(*url, found, &port) >= 0 && streq(found, w->request->old))
                         return true;
         return false;
 }
@@ -164,9 +164,9 @@ int preflight_plan_old_member(Work *w, const EtcdMember *m) {
         int r = etcd_member_endpoint(m, &endpoint);
 
         if (r >= 0)
-                r = work_add_host(w, w->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
+                r = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
         if (r >= 0)
-                h->member = votes && endpoint;
+                h->role = votes && endpoint ? ROLE_LEAVING : ROLE_LEFT;
         return r;
 }
 
@@ -185,13 +185,13 @@ static int plan_old(Work *w, EtcdMembers *members, char **reterr) {
                 return r < 0 || w->present
                                ? r
                                : fail(reterr, -ENOENT, "%s is no member of the cluster; to add %s: dhetcd add %s",
-                                      w->old, w->nodes[0], w->nodes[0]);
+                                      w->request->old, w->request->nodes[0], w->request->nodes[0]);
         }
         r = wait_for_member(w, old, &why);
         if (r == -ECANCELED)
                 return r;
         if (r >= 0) {
-                w->present = streq(w->nodes[0], w->old) ? members->n : 0;
+                w->present = streq(w->request->nodes[0], w->request->old) ? members->n : 0;
                 return 0;
         }
         if (quorum_peer_answers(w, old->peer_urls[0])) /* a firewall, or a certificate, keeps it from this host alone */
@@ -199,16 +199,16 @@ static int plan_old(Work *w, EtcdMembers *members, char **reterr) {
         r = preflight_plan_old_member(w, old);
         if (r < 0)
                 return r;
-        work_old_member(w)->member = false;
-        work_old_member(w)->lost = true;
+        work_old_member(w)->role = ROLE_LEFT;
+        work_old_member(w)->reach = REACH_LOST;
         etcd_members_drop(members, old);
-        work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "%s is dead, and leaves the cluster before %s is added", w->old,
-                   w->nodes[0]);
+        work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "%s is dead, and leaves the cluster before %s is added",
+                   w->request->old, w->request->nodes[0]);
         return 0;
 }
 
 int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) {
-        size_t planned = 0, next = 0, nodes = strv_length(w->nodes);
+        size_t planned = 0, next = 0, nodes = strv_length(w->request->nodes);
         char address[ADDRESS_MAX];
         int r = 0;
 
@@ -220,8 +220,8 @@ int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) {
                 if (m) {
                         planned++;
                         r = preflight_plan_member(w, m, reterr);
-                } else if (w->nodes[next])
-                        r = plan_new_node(w, w->nodes[next++], members, number, reterr);
+                } else if (w->request->nodes[next])
+                        r = plan_new_node(w, w->request->nodes[next++], members, number, reterr);
         }
         if (r < 0)
                 return r;
@@ -241,7 +241,7 @@ static int check_voters(Work *w, uint64_t *ret_db_size, char **reterr) {
         if (r < 0)
                 return r;
         *ret_db_size = 0;
-        FOREACH_MEMBER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
                 _cleanup_free_ char *why = NULL;
 
@@ -279,7 +279,7 @@ static int check_parity(Work *w, char **reterr) {
 
         if (final % 2 == 1)
                 return 0;
-        if (w->require_odd)
+        if (w->request->require_odd)
                 return fail(
                         reterr, -EINVAL,
                         "the job would leave %zu members, and require-odd is set. Add one node more, or one less, in "
@@ -296,7 +296,7 @@ static int check_parity(Work *w, char **reterr) {
 
 /* The vendor's scripts run here and on the new nodes. Other members are asked only if this host is not one. */
 static bool needs_admin_user(Work *w, const Host *h) {
-        return h->this_host || h->joins > 0 || !work_this_host(w)->member;
+        return h->this_host || h->joins > 0 || !host_is_member(work_this_host(w));
 }
 
 /* All that has to be asked of it; the clock at once, before the answer is old. */
@@ -311,7 +311,8 @@ static int query_planned_host(Work *w, Host *h, char **reterr) {
         r = fail_also(reterr, r, k, clock);
         if (r >= 0 && needs_admin_user(w, h))
                 r = host_admin_user(h->client, CALL_TIMEOUT, &h->admin, reterr);
-        h->queried = r >= 0;
+        if (r < 0)
+                host_facts_done(&h->facts);
         return r;
 }
 
@@ -377,20 +378,21 @@ static int adopt_settings(Work *w, const Host *h) {
 static int check_planned_host(Work *w, Host *h, uint64_t db_size, char **reterr) {
         int r = needs_admin_user(w, h) ? check_admin(h, work_this_host(w), reterr) : 0;
 
-        if (r >= 0 && h->member)
+        if (r >= 0 && host_is_member(h))
                 r = preflight_member(w, h, &h->facts, reterr);
         if (r >= 0 && h->joins > 0)
                 r = preflight_new(w, h->address, &h->facts, db_size, reterr);
-        return r < 0 || !h->member ? r : adopt_settings(w, h);
+        return r < 0 || !host_is_member(h) ? r : adopt_settings(w, h);
 }
 
 /* What is wrong with any of them is said at once; one that has not answered was named by the first question. */
 static int check_hosts(Work *w, uint64_t db_size, char **reterr) {
         int r = on_hosts(w, NULL, query_planned_host, reterr);
 
-        FOREACH_HOST (h, w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_free_ char *why = NULL;
-                int k = h->queried && work_this_host(w)->queried ? check_planned_host(w, h, db_size, &why) : 0;
+                int k = h->facts.answer && work_this_host(w)->facts.answer ? check_planned_host(w, h, db_size, &why)
+                                                                           : 0;
 
                 r = fail_also(reterr, r, k, why);
         }
@@ -418,13 +420,13 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
         r = w->etcd ? 0 : work_open_etcd(w, reterr); /* it is repeated after waiting for a lock */
         if (r >= 0)
                 r = preflight_members(w, &members, reterr);
-        if (r >= 0 && !w->old)
+        if (r >= 0 && !w->request->old)
                 r = find_present(w, members, reterr);
         if (r >= 0 && w->present)
                 return 0;
         if (r >= 0)
                 r = preflight_wait_for_learner(w, &members, reterr);
-        if (r >= 0 && w->old)
+        if (r >= 0 && w->request->old)
                 r = plan_old(w, members, reterr);
         if (r >= 0 && w->present)
                 return 0;
@@ -440,7 +442,7 @@ static int check_cluster(Work *w, const HostFacts *own_facts, uint64_t *ret_db_s
                 if (r < 0)
                         return r;
         }
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 host_client_connect(h->client); /* ssh logs in while etcd is checked */
         r = work_set_voters(w);
         if (r >= 0)
@@ -457,7 +459,7 @@ static int find_cluster_id(Work *w, const HostFacts *own, char **reterr) {
         const char *id = own->cluster_id;
         const Host *member = NULL;
 
-        FOREACH_MEMBER (h, w)
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 member = member ?: h;
         if (!id) {
                 int r = host_describe(member->client, CALL_TIMEOUT, &facts, reterr);
@@ -469,8 +471,8 @@ static int find_cluster_id(Work *w, const HostFacts *own, char **reterr) {
         if (!id)
                 return fail(reterr, -ENOENT, "%s: the link %s, which names the cluster, is not there", member->address,
                             DH_ETCD_LATEST);
-        w->cluster_id = strdup(id);
-        return w->cluster_id ? 0 : -ENOMEM;
+        w->roster.cluster_id = strdup(id);
+        return w->roster.cluster_id ? 0 : -ENOMEM;
 }
 
 int preflight_probe(Work *w, char **reterr) {
@@ -483,7 +485,7 @@ int preflight_probe(Work *w, char **reterr) {
         if (r >= 0)
                 r = preflight_wait_for_host(w, own, &facts, reterr);
         if (r >= 0)
-                r = preflight_seed_trust(w, &facts, reterr);
+                r = work_seed_trust(w, &facts, reterr);
         if (r >= 0)
                 r = check_cluster(w, &facts, &db_size, reterr);
         if (r >= 0 && w->present)

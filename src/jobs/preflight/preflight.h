@@ -1,18 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
-/* Sets the CAs that the worker trusts: what this host's etcd trusts (of its facts), what lies beside the root client,
- * and what the configuration names. */
-int preflight_seed_trust(Work *w, const HostFacts *facts, char **reterr) _must_check_;
-
-/* Opens an etcd client that trusts only those CAs; *facts are this host's. */
+/* Opens an etcd client that trusts the CAs of work_seed_trust(); *facts are this host's. */
 int preflight_open_etcd(Work *w, HostFacts *facts, char **reterr) _must_check_;
 /* Whether this host has room for a snapshot of etcd's data; db_size in bytes. */
 int preflight_own_disk(const HostFacts *facts, uint64_t db_size, char **reterr) _must_check_;
 
-/* Runs the preflight without saving the plan. Sets w->hosts, which must be empty, and w->cluster_id. */
+/* Runs the preflight without saving the plan. Sets w->roster.hosts, which must be empty, and w->roster.cluster_id. */
 int preflight_probe(Work *w, char **reterr) _must_check_;
 
 /* preflight-wait.c: another job may be about to change the cluster and invalidate the plan. These wait for the job that
@@ -27,9 +23,6 @@ int preflight_wait_for_learner(Work *w, EtcdMembers **members, char **reterr) _m
 /* The linearizable member list, of one entry at least, from the first of this host's endpoints that answers. Caller
  * frees. */
 int preflight_members(Work *w, EtcdMembers **ret, char **reterr) _must_check_;
-
-/* The client URLs that this host's root client has, one at least. */
-int preflight_endpoints(char ***ret, char **reterr) _must_check_;
 
 /* The hosts of the plan, by the numbers in the names of the nodes: the job's nodes take the lowest that are free. */
 int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) _must_check_;

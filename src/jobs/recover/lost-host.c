@@ -5,7 +5,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 bool host_is_unreachable(int error) {
         return error == -EHOSTUNREACH || error == -ETIMEDOUT || error == -ECONNRESET || error == -EACCES ||
@@ -35,7 +35,7 @@ int lost_host_write_list(const Work *w, const json_t *list, char **reterr) {
 }
 
 bool lost_host_is_listed(Work *w, const json_t *list, const Host *h) {
-        return !(h->leaves && work_replaces_in_place(w)) && json_has_string(list, h->address);
+        return !(host_leaves(h) && work_replaces_in_place(w)) && json_has_string(list, h->address);
 }
 
 int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
@@ -47,7 +47,7 @@ int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
                                                                              : lost_host_write_list(w, list, reterr);
         if (r < 0)
                 return r;
-        h->lost = true;
+        h->reach = REACH_LOST;
         work_event(
                 w, EVENT_WARNING, LOG_WARNING, h,
                 "%s does not answer%s%s. The job goes on without it; should it return, it is brought to the same end",
@@ -68,17 +68,17 @@ int lost_host_recall(Work *w, const char *address, char **reterr) {
         int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
         bool found = false, behind = work_was_begun(w, &step_finish, 0); /* then listed until lost_host_catch_up() */
 
-        FOREACH_PLANNED (h, w) {
-                bool asked = streq(h->address, address), removed = h->leaves && !h->member;
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                bool asked = streq(h->address, address), removed = h->role == ROLE_LEFT;
 
                 if (r < 0 || h->this_host || (removed && work_replaces_in_place(w)) ||
                     (!asked && !lost_host_is_listed(w, list, h)))
                         continue;
                 found = found || asked;
-                h->lost = removed || !answers(w, h); /* a host that has left the cluster is not probed */
-                if ((h->lost || behind) && json_array_append_new(still, json_string(h->address)) < 0)
+                host_set_lost(h, removed || !answers(w, h)); /* a host that has left the cluster is not probed */
+                if ((host_is_lost(h) || behind) && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
-                else if (!h->lost && asked)
+                else if (!host_is_lost(h) && asked)
                         r = fail(reterr, -EINVAL, "%s answers, and is not left out; run: dhetcd recover %s", address,
                                  w->job);
         }
@@ -92,15 +92,16 @@ bool lost_host_give_up(void *world) {
         bool given_up = false;
         Work *w = world;
 
-        FOREACH_HOST (h, w)
-                if (h->unreachable && h->joins > 0 && !h->undone && !answers(w, h)) /* it may only have been slow */
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (h->reach == REACH_SILENT && h->joins > 0 && h->hold != HOLD_UNDONE &&
+                    !answers(w, h)) /* it may only have been slow */
                         given_up = lost_host_leave_out(w, h, NULL, NULL) >= 0 || given_up;
         return given_up;
 }
 
 char *lost_host_missing(Work *w) {
-        FOREACH_NEW (h, w)
-                if (h->lost)
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                if (host_is_lost(h))
                         return format("%s has become a voting member, and does not answer since. Bring it back, or "
                                       "take it out of the cluster: dhetcd remove %s",
                                       h->address, h->address);

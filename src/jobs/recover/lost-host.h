@@ -4,7 +4,7 @@
 /* A host that dies in the middle of a job, and never comes back, holds up nobody: the job ends without it, and keeps
  * its address in JOBS-DIR/JOB/lost-hosts.json. Should it return, dhetcd-recover.timer brings it to the same end. */
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* Whether a call failed because of the host: it is off, was installed anew, or is cut off. */
 bool host_is_unreachable(int error);

@@ -3,9 +3,9 @@
 /* A host that a job went on without is back: it is finished or rolled back, as the others were. */
 
 #include "basic/error.h"
-#include "jobs/add/finish.h"
+#include "jobs/steps/finish.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/remove/remove.h"
 #include "lost-host.h"
 
@@ -29,7 +29,7 @@ static int is_removed(Work *w, Host *h, char **reterr) {
                 r = cluster_members(w, &members, reterr);
         if (r < 0)
                 return r;
-        return streq(facts.cluster_id, w->cluster_id) && !is_in_member_list(members, h->peer_url) &&
+        return streq(facts.cluster_id, w->roster.cluster_id) && !is_in_member_list(members, h->peer_url) &&
                !is_in_member_list(members, facts.config.initial_advertise_peer_urls);
 }
 
@@ -61,7 +61,7 @@ static int follow_outcome(Work *w, Host *h, bool back, char **reterr) {
 
         if (r < 0)
                 return r;
-        if (h->leaves)
+        if (host_leaves(h))
                 return follow_removal(w, h, reterr);
         if (!streq(json_get_string(json_object_get(records, "lock"), "job"), w->job))
                 return 0;
@@ -80,7 +80,7 @@ int lost_host_follow(Work *w, char **reterr) {
 
         if (r >= 0)
                 r = lost_host_read_list(w, &list, reterr);
-        FOREACH_PLANNED (h, w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
                 _cleanup_free_ char *why = NULL;
                 int k;
 
@@ -103,12 +103,13 @@ int lost_host_follow(Work *w, char **reterr) {
 static bool finish_if_back(Work *w, Host *h) {
         _cleanup_json_ json_t *records = NULL;
 
-        if (h->leaves || (h->lost && (!h->client_url || cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) <= 0)))
-                return !h->lost;
+        if (host_leaves(h) ||
+            (host_is_lost(h) && (!h->client_url || cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) <= 0)))
+                return !host_is_lost(h);
         if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
                 return false;
         if (!streq(json_get_string(json_object_get(records, "lock"), "job"), w->job))
-                return !h->lost;
+                return !host_is_lost(h);
         /* The snapshot too: where "unlock" is tried again, the transaction has taken its snapshots already. */
         return finish_host(w, h, /* check= */ false, NULL) >= 0 && snapshot_host(w, h, NULL) >= 0;
 }
@@ -117,11 +118,11 @@ int lost_host_catch_up(Work *w, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array();
         int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
 
-        FOREACH_PLANNED (h, w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
                 if (r < 0 || !lost_host_is_listed(w, list, h))
                         continue;
-                h->lost = !finish_if_back(w, h);
-                if (h->lost && json_array_append_new(still, json_string(h->address)) < 0)
+                host_set_lost(h, !finish_if_back(w, h));
+                if (host_is_lost(h) && json_array_append_new(still, json_string(h->address)) < 0)
                         r = -ENOMEM;
         }
         return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);

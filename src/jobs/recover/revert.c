@@ -8,9 +8,9 @@
 #include "basic/error.h"
 #include "basic/failpoint.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/preflight/preflight.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "undo-job.h"
 
 static int check_host_revertible(Work *w, const Host *h, bool force, char **reterr) {
@@ -32,7 +32,7 @@ static int trust_present_authorities(Work *w, char **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r = host_describe(work_this_host(w)->client, CALL_TIMEOUT, &facts, reterr);
 
-        return r < 0 ? r : preflight_seed_trust(w, &facts, reterr);
+        return r < 0 ? r : work_seed_trust(w, &facts, reterr);
 }
 
 static int check_revertible(Work *w, bool force, char **reterr) {
@@ -46,10 +46,10 @@ static int check_revertible(Work *w, bool force, char **reterr) {
         if (r >= 0 && cluster_check_members(w, members, /* with_new= */ true, &why) < 0)
                 r = fail(reterr, -EUCLEAN, "%s. Jobs that came later have to be rolled back first; see: dhetcd list",
                          error_text(why, -EUCLEAN));
-        FOREACH_VOTER (h, w)
+        FOREACH_HOST (h, w, HOSTS_VOTERS)
                 if (r >= 0)
                         r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (r >= 0)
                         r = check_host_revertible(w, h, force, reterr);
         return r;
@@ -100,7 +100,7 @@ int work_check_revert(Work *w, bool force, char **reterr) {
                 return r;
         FAILPOINT("revert", "probe", "begun");
         w->revert = REVERT_CHECKING;
-        r = lock_hosts(w, w->wait_timeout, reterr);
+        r = lock_hosts(w, w->request->wait_timeout, reterr);
         FAILPOINT("revert", "probe", "locked");
         if (r >= 0)
                 r = check_revertible(w, force, reterr);

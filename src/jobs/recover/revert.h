@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* Locks every host and makes sure that an addition that succeeded can be rolled back: the member list is the plan's
  * with the new node, all are in quorum, and, unless `force`, no host was changed since it was unlocked. On failure call

@@ -7,10 +7,10 @@
 #include "takeover-follow.h"
 
 #include "basic/error.h"
-#include "jobs/add/finish.h"
-#include "jobs/hosts.h"
+#include "jobs/steps/finish.h"
+#include "jobs/core/hosts.h"
 #include "jobs/install/install.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "takeover.h"
 #include "undo-job.h"
 
@@ -44,7 +44,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
         _cleanup_free_ char *silent = NULL;
         bool known = false;
 
-        FOREACH_HOST (h, w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_json_ json_t *records = NULL;
                 _cleanup_free_ char *why = NULL;
                 const char *outcome, *by;
@@ -97,7 +97,7 @@ static bool is_of_later_job(Work *w, const Host *h) {
 static int undo_here(Work *w, Host *own, char **reterr) {
         int r = 0;
 
-        FOREACH_NEW (h, w)
+        FOREACH_HOST (h, w, HOSTS_NEW)
                 if (r >= 0 && txn_was_begun(w->transaction, step_that_adds(w, h->joins)) && !is_of_later_job(w, h))
                         r = undo_remove_node(w, h, /* insist= */ false, reterr);
         return r < 0 ? r : host_undo(own->client, w->job, w->config->step_timeout_usec, reterr);
@@ -120,8 +120,8 @@ static int end_here(Work *w, const Takeover *t, char **reterr) {
 
         if (!text)
                 return -ENOMEM;
-        FOREACH_NEW (h, w)
-                h->promoted = succeeded;
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                host_set_promoted(h, succeeded);
         r = succeeded ? finish_here(w, own, reterr) : undo_here(w, own, reterr);
         if (r >= 0)
                 r = host_unlock(own->client, w->job, t->outcome, CALL_TIMEOUT, reterr);

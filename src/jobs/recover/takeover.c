@@ -9,7 +9,7 @@
 #include "basic/failpoint.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/quorum.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/install/install.h"
 #include "takeover-follow.h"
 #include "undo-job.h"
@@ -38,7 +38,7 @@ static int check_unreachable(Work *w, Host *former, char **reterr) {
 }
 
 static Host *former_host(Work *w) {
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (streq(h->address, w->taken_over_from))
                         return h;
         return NULL;
@@ -57,10 +57,10 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
         _cleanup_strv_ char **lost = NULL; /* that one, and who has tried this before */
         bool any = false, released = false;
 
-        FOREACH_PLANNED (h, w)
-                if (h->lost && strv_append(&lost, h->address) < 0)
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_lost(h) && strv_append(&lost, h->address) < 0)
                         return -ENOMEM;
-        FOREACH_HOST (h, w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_json_ json_t *answer = NULL;
                 int r = host_take_lock(h->client, w->job, lost, own, CALL_TIMEOUT, &answer, reterr);
 
@@ -68,13 +68,13 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
                         return fail_prefix(reterr, -EPERM, "another host has taken it over before");
                 if (r < 0)
                         return r;
-                h->lost = !json_is_true(json_object_get(answer, "known"));
-                if (h->lost)
+                host_set_lost(h, !json_is_true(json_object_get(answer, "known")));
+                if (host_is_lost(h))
                         work_progress(w, "%s knows nothing of this job: nothing was changed there", h->address);
-                h->asked_lock = json_is_true(json_object_get(answer, "locked"));
+                h->hold = json_is_true(json_object_get(answer, "locked")) ? HOLD_LOCKED : HOLD_NONE;
                 ret->back = ret->back || streq(json_get_string(answer, "outcome"), "rolled-back");
                 ret->succeeded = ret->succeeded || streq(json_get_string(answer, "outcome"), "succeeded");
-                released = released || (!h->asked_lock && streq(json_get_string(answer, "outcome"), "succeeded"));
+                released = released || (h->hold == HOLD_NONE && streq(json_get_string(answer, "outcome"), "succeeded"));
                 ret->reverted = ret->reverted || json_is_true(json_object_get(answer, "revert"));
                 if (!any)
                         FAILPOINT("takeover", "fence", "first");
@@ -105,7 +105,7 @@ static int take_over_once(Work *w, char **reterr) {
         if (r < 0)
                 return r;
         FAILPOINT("takeover", "fence", "after-intent");
-        former->lost = true;
+        former->reach = REACH_LOST;
         r = take_locks(w, &taken, reterr);
         if (r >= 0 && taken.succeeded && !taken.reverted) {
                 r = release_hosts(w, reterr);

@@ -12,7 +12,7 @@
 #include <stdio.h>
 
 #include "disk/lock-file.h"
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* Called before a job is recovered. Returns 0 to proceed, a TxnState if the job has ended, or a negative errno. */
 int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) _must_check_;

@@ -7,9 +7,9 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/remove/remove.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 #define REMOVE_TIMEOUT (30 * USEC_PER_SEC) /* etcd wants a quorum of the others connected for 5 s first */
 
@@ -79,22 +79,23 @@ int undo_remove_node(Work *w, Host *h, bool insist, char **reterr) {
 /* ---- the hosts ---- */
 
 static int undo_host(Work *w, Host *h, char **reterr) {
-        int r = h->asked_lock ? host_undo(h->client, w->job, w->config->step_timeout_usec, reterr) : 0;
+        int r = h->hold != HOLD_NONE ? host_undo(h->client, w->job, w->config->step_timeout_usec, reterr) : 0;
 
         if (r > 0 && !h->this_host) /* which has logged it */
                 work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is as it was before the job", h->address);
-        h->undone = r >= 0;
+        if (h->hold != HOLD_NONE)
+                h->hold = r < 0 ? HOLD_LOCKED : HOLD_UNDONE;
         return r < 0 ? r : 0;
 }
 
 int undo_members(Work *w, char **reterr) {
         int r = cluster_wait_late(w, reterr);
 
-        for (unsigned node = (unsigned) strv_length(w->nodes); node > 0; node--)
-                FOREACH_NEW (h, w) {
+        for (unsigned node = (unsigned) strv_length(w->request->nodes); node > 0; node--)
+                FOREACH_HOST (h, w, HOSTS_NEW) {
                         if (r < 0 || h->joins != node || !txn_was_begun(w->transaction, step_that_adds(w, node)))
                                 continue;
-                        h->promoted = work_was_begun(w, &step_promote, node); /* until it is known */
+                        host_set_promoted(h, work_was_begun(w, &step_promote, node)); /* until it is known */
                         r = undo_remove_node(w, h, /* insist= */ true, reterr);
                 }
         /* The quorum may depend on a member that did not start with its changed files. As long as no new node was
@@ -105,7 +106,7 @@ int undo_members(Work *w, char **reterr) {
 }
 
 static bool is_undone(const Work *w, const Host *h) {
-        return h->asked_lock && h->undone;
+        return h->hold == HOLD_UNDONE;
 }
 
 static int release_undone(Work *w, Host *h, char **reterr) {
@@ -133,7 +134,7 @@ int undo_hosts(Work *w, char **reterr) {
 }
 
 static int release_host(Work *w, Host *h, char **reterr) {
-        return h->asked_lock ? host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr) : 0;
+        return h->hold != HOLD_NONE ? host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr) : 0;
 }
 
 int release_hosts(Work *w, char **reterr) {

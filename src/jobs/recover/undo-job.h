@@ -3,7 +3,7 @@
 
 /* The way back, the same for every kind of job. */
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* First the job's new nodes leave the cluster, the newest first and while they are alive, so that what stays has a
  * quorum at every moment. Then each host that may have been locked undoes by itself what the job has changed there, and

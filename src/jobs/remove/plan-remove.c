@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/cleanup.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 static const Step *const steps[] = {
         &step_remove_probe,  /* nothing is changed */

@@ -6,10 +6,10 @@
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/quorum.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "remove.h"
 
 /* clang-format off */
@@ -44,7 +44,7 @@ static int remove_dead_check(void *world, char **reterr) {
         bool runs;
         int r;
 
-        if (old->member)
+        if (host_is_member(old))
                 return skip_step(reterr, "it is alive, and leaves once the new node votes");
         r = old->client_url ? etcd_status(w->etcd, old->client_url, ETCD_TIMEOUT, &s, NULL) : -ENOENT;
         if (r == -ECANCELED)
@@ -53,7 +53,7 @@ static int remove_dead_check(void *world, char **reterr) {
                (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
         return runs ? fail(reterr, -EEXIST,
                            "%s was dead, and runs again. Where it is to be replaced all the same: dhetcd replace %s %s",
-                           old->address, old->address, w->nodes[0])
+                           old->address, old->address, w->request->nodes[0])
                     : 1;
 }
 
@@ -80,7 +80,7 @@ char *replace_missing(Work *w) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const Host *old = work_old_member(w);
 
-        if (w->kind != JOB_REPLACE || !work_was_begun(w, &step_remove_dead, 0) ||
+        if (w->request->kind != JOB_REPLACE || !work_was_begun(w, &step_remove_dead, 0) ||
             (cluster_members(w, &members, NULL) >= 0 && etcd_members_find_id(members, old->member_id)))
                 return NULL;
         return format("the dead member %s was removed from the cluster, and no new one added. Add one: dhetcd add NODE",

@@ -6,15 +6,15 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "remove.h"
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */
 static int forget_member(Work *w, char **reterr) {
-        work_old_member(w)->member = false;
+        work_old_member(w)->role = ROLE_LEFT;
         return work_save_plan(w, reterr);
 }
 
@@ -46,7 +46,9 @@ static int remove_member_happened(void *world, char **reterr) {
 static int remove_member_check(void *world, char **reterr) {
         Work *w = world;
 
-        return w->kind == JOB_REMOVE || work_old_member(w)->member ? 1 : skip_step(reterr, "it has left already");
+        return w->request->kind == JOB_REMOVE || host_is_member(work_old_member(w))
+                       ? 1
+                       : skip_step(reterr, "it has left already");
 }
 
 const Step step_remove_member = {
@@ -61,7 +63,7 @@ const Step step_remove_member = {
 /* ---- its host ---- */
 
 static bool is_target(const Work *w, const Host *h) {
-        return h->leaves;
+        return host_leaves(h);
 }
 
 /* It has left already: that its data stay where they are is no reason to stop here. */
@@ -86,8 +88,8 @@ static int remove_stop_apply(void *world, char **reterr) {
         Work *w = world;
         Host *target = work_old_member(w);
 
-        return target->lost ? lost_host_leave_out(w, target, NULL, reterr)
-                            : on_hosts(w, is_target, remove_stop_host, reterr);
+        return host_is_lost(target) ? lost_host_leave_out(w, target, NULL, reterr)
+                                    : on_hosts(w, is_target, remove_stop_host, reterr);
 }
 
 static int remove_stop_check(void *world, char **reterr) {
@@ -95,7 +97,8 @@ static int remove_stop_check(void *world, char **reterr) {
 
         if (work_replaces_in_place(w))
                 return skip_step(reterr, "the new node is on its host");
-        return w->kind == JOB_REPLACE && work_old_member(w)->lost ? skip_step(reterr, "it is dead") : 1;
+        return w->request->kind == JOB_REPLACE && host_is_lost(work_old_member(w)) ? skip_step(reterr, "it is dead")
+                                                                                   : 1;
 }
 
 const Step step_remove_stop = {
@@ -114,7 +117,7 @@ static int remove_verify_apply(void *world, char **reterr) {
         int r = cluster_members(w, &members, reterr);
 
         if (r >= 0 && etcd_members_find_id(members, work_old_member(w)->member_id))
-                return fail(reterr, -EUCLEAN, "%s is a member again", w->old);
+                return fail(reterr, -EUCLEAN, "%s is a member again", w->request->old);
         return r < 0 ? r : remove_check_quorum(w, reterr);
 }
 

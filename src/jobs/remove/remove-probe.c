@@ -7,9 +7,9 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/preflight/preflight.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "remove.h"
 
 /* ---- the cluster ---- */
@@ -33,15 +33,15 @@ static int plan_members(Work *w, char **reterr) {
                         return fail(reterr, -ENOTUNIQ,
                                     "two members have the address %s. Remove the wrong one by its ID: etcdctl.sh "
                                     "member list, etcdctl.sh member remove ID",
-                                    w->old);
+                                    w->request->old);
                 found = found || target;
                 r = target ? preflight_plan_old_member(w, members->items + i)
                            : preflight_plan_member(w, members->items + i, reterr);
         }
         if (r >= 0 && !found)
-                return fail(reterr, -ENOENT, "%s is no member of the cluster; see: dhetcd cluster", w->old);
+                return fail(reterr, -ENOENT, "%s is no member of the cluster; see: dhetcd cluster", w->request->old);
         if (r >= 0 && members->n == 1)
-                return fail(reterr, -EINVAL, "%s is the only member: without it there is no cluster", w->old);
+                return fail(reterr, -EINVAL, "%s is the only member: without it there is no cluster", w->request->old);
         return r;
 }
 
@@ -49,8 +49,8 @@ int remove_check_quorum(Work *w, char **reterr) {
         const Host *target = work_old_member(w);
         size_t others = 0, healthy = 0;
 
-        FOREACH_PLANNED (h, w) {
-                bool votes = (h->member || h->promoted) && h != target;
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                bool votes = host_votes(h) && h != target;
                 int r = votes ? cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) : 0;
 
                 if (r < 0)
@@ -68,7 +68,7 @@ int remove_check_quorum(Work *w, char **reterr) {
 }
 
 static int find_size(Work *w) {
-        FOREACH_MEMBER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
                 int r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, NULL);
 
@@ -90,7 +90,7 @@ static int query_removal_host(Work *w, Host *h, char **reterr) {
                 return preflight_host(h->address, &h->facts, reterr);
         if (r == -ECANCELED || r == -ENOMEM || h->this_host)
                 return fail(reterr, r, "%s", error_text(why, r));
-        h->lost = true;
+        h->reach = REACH_LOST;
         work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: nothing is changed there, as it does not answer: %s",
                    h->address, error_text(why, r));
         return 0;
@@ -100,13 +100,14 @@ static int probe_hosts(Work *w, char **reterr) {
         Host *target = work_old_member(w);
         int r = on_hosts(w, NULL, query_removal_host, reterr);
 
-        FOREACH_HOST (h, w)
-                if (r >= 0 && !w->cluster_id && h != target && h->facts.cluster_id)
-                        w->cluster_id = strdup(h->facts.cluster_id);
-        if (r >= 0 && !w->cluster_id)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (r >= 0 && !w->roster.cluster_id && h != target && h->facts.cluster_id)
+                        w->roster.cluster_id = strdup(h->facts.cluster_id);
+        if (r >= 0 && !w->roster.cluster_id)
                 return fail(reterr, -ENOENT, "no host has the link %s, which names the cluster", DH_ETCD_LATEST);
-        if (r >= 0 && !target->lost && target->facts.cluster_id && !streq(target->facts.cluster_id, w->cluster_id)) {
-                target->lost = true;
+        if (r >= 0 && !host_is_lost(target) && target->facts.cluster_id &&
+            !streq(target->facts.cluster_id, w->roster.cluster_id)) {
+                target->reach = REACH_LOST;
                 work_event(w, EVENT_WARNING, LOG_WARNING, target,
                            "%s: nothing is changed there, as its etcd is of another cluster by now, %s",
                            target->address, target->facts.cluster_id);
@@ -126,7 +127,7 @@ static int remove_probe_apply(void *world, char **reterr) {
         if (r >= 0)
                 r = preflight_wait_for_host(w, own, &facts, reterr);
         if (r >= 0)
-                r = preflight_seed_trust(w, &facts, reterr);
+                r = work_seed_trust(w, &facts, reterr);
         if (r >= 0)
                 r = work_open_etcd(w, reterr);
         if (r >= 0)
@@ -161,7 +162,7 @@ static int check_planned(Work *w, char **reterr) {
 
         if (r < 0)
                 return r;
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->member_id != 0) {
                         planned++;
                         r = r < 0 || etcd_members_find_id(members, h->member_id) ? r : -EAGAIN;
@@ -173,7 +174,7 @@ static int check_planned(Work *w, char **reterr) {
 
 static int remove_lock_apply(void *world, char **reterr) {
         Work *w = world;
-        int r = lock_hosts(w, w->wait_timeout, reterr);
+        int r = lock_hosts(w, w->request->wait_timeout, reterr);
 
         if (r >= 0)
                 r = check_planned(w, reterr);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* Stops and disables the host's etcd, and moves its data aside. The job must have locked the host. */
 int remove_stop_host(Work *w, Host *h, char **reterr) _must_check_;

@@ -3,8 +3,8 @@
 /* config.yaml becomes what the member list says: initial-cluster the voters, the state "new", as the vendor leaves
  * it. A running etcd reads neither again, so nothing is restarted. */
 
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "repair.h"
 
 static const char *value_for(const Work *w, const Host *h, const char *id, const char *key) {
@@ -22,7 +22,7 @@ static int repair_config_check(void *world, char **ret_why) {
 static int repair_config_apply(void *world, char **reterr) {
         Work *w = world;
 
-        FOREACH_MEMBER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_json_ json_t *options = json_pack(
                         "{s{ss* ss*}}", "values", "initial-cluster", value_for(w, h, "config-list", "initial-cluster"),
                         "initial-cluster-state", value_for(w, h, "config-state", "initial-cluster-state"));

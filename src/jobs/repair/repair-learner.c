@@ -7,7 +7,7 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "repair.h"
 
 static uint64_t learner_of(const Work *w) {

@@ -3,8 +3,8 @@
 /* Every host that takes part: its lock, also from a job that has ended and left it (which has it again where the repair
  * is undone), and a first snapshot, which the undo brings back. */
 
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "repair.h"
 
 static int lock_host_for_repair(Work *w, Host *h, json_t *plan, char **reterr) {
@@ -24,9 +24,9 @@ static int repair_lock_apply(void *world, char **reterr) {
         if (r >= 0)
                 r = work_portable_plan(w, &plan, reterr);
         /* One after the other, in the order in which all jobs lock them. */
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (r >= 0) {
-                        h->asked_lock = true;
+                        h->hold = HOLD_LOCKED;
                         r = lock_host_for_repair(w, h, plan, reterr);
                 }
         return r;

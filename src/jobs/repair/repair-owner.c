@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "repair.h"
 
 static int repair_owner_check(void *world, char **ret_why) {
@@ -13,7 +13,7 @@ static int repair_owner_apply(void *world, char **reterr) {
         Work *w = world;
         int r = 0;
 
-        FOREACH_HOST (h, w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 if (r < 0 || !repair_find(w, "data-owner", h->address))
                         continue;
                 r = snapshot_host(w, h, reterr);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/error.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "repair.h"
 
 const json_t *repair_list(const Work *w) {
@@ -27,7 +27,7 @@ static int make_member(Host *h, const json_t *row, unsigned number) {
         if (!id || !endpoint || !peer_url || !name || streq(json_get_string(row, "role"), "learner"))
                 return 0;
         h->member_id = strtoull(id, NULL, 16);
-        h->member = h->member_id != 0;
+        h->role = h->member_id != 0 ? ROLE_MEMBER : ROLE_BYSTANDER;
         h->number = number;
         h->name = strdup(name);
         h->peer_url = strdup(peer_url);
@@ -39,7 +39,7 @@ static int plan_hosts(Work *w, const json_t *facts, const json_t *repairs) {
         const json_t *members = json_object_get(json_object_get(facts, "cluster"), "members");
         unsigned number = 0;
 
-        FOREACH_PLANNED (h, w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
                 const json_t *row = json_find(members, "address", h->address);
                 bool answers = h->facts.answer;
                 json_t *repair;
@@ -49,11 +49,11 @@ static int plan_hosts(Work *w, const json_t *facts, const json_t *repairs) {
                 r = row ? make_member(h, row, ++number) : 0;
                 if (r < 0)
                         return r;
-                h->lost = !answers || !(h->member || h->this_host);
+                host_set_lost(h, !answers || !(host_is_member(h) || h->this_host));
                 json_array_foreach ((json_t *) repairs, i, repair)
                         if (answers && streq(json_get_string(repair, "host"), h->address) &&
                             !streq(json_get_string(repair, "id"), "dead-learner"))
-                                h->lost = false;
+                                h->reach = REACH_ANSWERS;
         }
         return 0;
 }
@@ -87,8 +87,8 @@ static void forget_own_job(Work *w) {
 static int save_repair_plan(Work *w, const json_t *facts, json_t *repairs, char **reterr) {
         int r;
 
-        w->cluster_id = strdup(work_this_host(w)->facts.cluster_id ?: "-");
-        if (!w->cluster_id)
+        w->roster.cluster_id = strdup(work_this_host(w)->facts.cluster_id ?: "-");
+        if (!w->roster.cluster_id)
                 return -ENOMEM;
         r = plan_hosts(w, facts, repairs);
         if (r >= 0)

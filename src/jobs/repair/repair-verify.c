@@ -3,7 +3,7 @@
 /* Runs the doctor again: its findings must be fixed. The learner is removed only then; the locks are ours now. */
 
 #include "basic/error.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "repair.h"
 
 static bool is_later(const char *id) {

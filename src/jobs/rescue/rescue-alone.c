@@ -17,7 +17,7 @@ static int is_alone(Work *w, char **reterr) {
                 return r == -ECANCELED ? r : 0;
         if (members->n == 1 && !members->items[0].learner &&
             strv_contains(members->items[0].peer_urls, own->peer_url)) {
-                own->member = true; /* from now on it is one to ask */
+                own->role = ROLE_MEMBER; /* from now on it is one to ask */
                 own->member_id = members->items[0].id;
                 return 1;
         }

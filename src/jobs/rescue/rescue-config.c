@@ -4,12 +4,12 @@
  * snapshot has forgotten them already. */
 
 #include "basic/error.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 static bool forces(const Work *w) {
-        return !w->rescue.snapshot;
+        return !w->request->rescue.snapshot;
 }
 
 static int rescue_config_apply(void *world, char **reterr) {

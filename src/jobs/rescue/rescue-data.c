@@ -4,8 +4,8 @@
  * snapshot that is restored in its place. */
 
 #include "basic/error.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 #define FILL_TIMEOUT (3600 * USEC_PER_SEC)
@@ -15,13 +15,13 @@ static int fill(Work *w, Host *own, char **reterr) {
         _cleanup_(rescue_snapshot_done) RescueSnapshot s = {};
         int r = 0;
 
-        if (w->rescue.snapshot)
+        if (w->request->rescue.snapshot)
                 r = rescue_snapshot_find(w, &s, reterr);
-        if (r >= 0 && w->rescue.snapshot)
+        if (r >= 0 && w->request->rescue.snapshot)
                 r = rescue_snapshot_take_in(w, &s, reterr);
         if (r < 0)
                 return r;
-        if (w->rescue.snapshot)
+        if (w->request->rescue.snapshot)
                 work_progress(w, "restoring %s", s.path);
         else
                 work_progress(w, "copying the data directory");

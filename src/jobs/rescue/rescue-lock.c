@@ -3,8 +3,8 @@
 /* This host's lock, from the stuck job that ends with the rescue; where the rescue is undone that job has it again.
  * Right after, the first snapshot: what the undo brings back. */
 
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 static int rescue_lock_apply(void *world, char **reterr) {
@@ -13,7 +13,7 @@ static int rescue_lock_apply(void *world, char **reterr) {
         const char *stuck = json_get_string(txn_recall(w->transaction, "lock"), "job"); /* found by rescue-probe */
         int r = work_set_coordinator(w, reterr);
 
-        own->asked_lock = true;
+        own->hold = HOLD_LOCKED;
         if (r >= 0)
                 r = host_lock(own->client, w->job, own->address, json_pack("{ss*}", "instead_of", stuck), CALL_TIMEOUT,
                               reterr);

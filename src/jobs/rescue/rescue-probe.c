@@ -9,7 +9,7 @@
 #include "basic/files/fs.h"
 #include "disk/lock-file.h"
 #include "jobs/preflight/preflight.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 #include "deephaven/yaml/config-yaml.h"
 
@@ -68,7 +68,7 @@ static int check_data_is_inside(const Work *w, const HostFacts *facts, char **re
                             "%s has wal-dir: %s, which a rescue could not restore. Stop %s, move that directory to "
                             "%s/member/wal, and remove the line",
                             DH_ETCD_CONFIG, facts->config.wal_dir, DH_ETCD_UNIT, path);
-        if (link && !w->rescue.snapshot)
+        if (link && !w->request->rescue.snapshot)
                 return fail(reterr, -EUCLEAN,
                             "%s/%s is a symbolic link: a rescue could not restore what it leads to. Stop %s, and move "
                             "that in place of the link",
@@ -81,13 +81,13 @@ static int check_rescue_host(const Work *w, const HostFacts *facts, char **reter
 
         if (!streq(facts->unit.load_state, "loaded"))
                 return fail(reterr, -ENOENT, "this host is no member: there is no %s", DH_ETCD_UNIT);
-        if (coordinator && !streq(coordinator, w->rescue.job))
+        if (coordinator && !streq(coordinator, w->request->rescue.job))
                 return fail(reterr, -EBUSY,
                             "job %s has locked this host. Should it end with the rescue: dhetcd rescue %s", coordinator,
                             coordinator);
         if (facts->data_directory.refused)
                 return fail(reterr, -EACCES, "%s", facts->data_directory.refused);
-        if (!w->rescue.snapshot && !streq(facts->data_directory.state, "in-use"))
+        if (!w->request->rescue.snapshot && !streq(facts->data_directory.state, "in-use"))
                 return fail(reterr, -ENOENT,
                             "the data directory %s of this member is %s. What is left is a snapshot: dhetcd rescue "
                             "--from-snapshot=JOB",
@@ -210,7 +210,7 @@ static int find_voters(Work *w, RescueView *v, char **reterr) {
         int r;
 
         r = etcd_member_list(w->etcd, v->own->client_url, /* linearizable= */ false, ETCD_TIMEOUT, &members, NULL);
-        if (r < 0 && r != -ECANCELED && preflight_endpoints(&endpoints, NULL) >= 0)
+        if (r < 0 && r != -ECANCELED && root_client_endpoints(&endpoints, NULL) >= 0)
                 STRV_FOREACH (e, endpoints)
                         if (r < 0 && r != -ECANCELED)
                                 r = etcd_member_list(w->etcd, *e, /* linearizable= */ false, ETCD_TIMEOUT, &members,
@@ -292,7 +292,7 @@ static int check_disk(const RescueView *v, char **reterr) {
 static int find_snapshots(Work *w, RescueView *v, char **reterr) {
         int r;
 
-        if (w->rescue.snapshot) {
+        if (w->request->rescue.snapshot) {
                 r = rescue_snapshot_find(w, &v->chosen, reterr);
                 if (r >= 0)
                         r = rescue_snapshot_verify(&v->chosen, reterr);
@@ -312,7 +312,7 @@ static int view(Work *w, RescueView *v, char **reterr) {
         if (r >= 0)
                 r = check_rescue_host(w, &v->facts, reterr);
         if (r >= 0)
-                r = preflight_seed_trust(w, &v->facts, reterr);
+                r = work_seed_trust(w, &v->facts, reterr);
         if (r >= 0)
                 r = work_open_etcd(w, reterr);
         if (r >= 0)
@@ -329,8 +329,8 @@ static int view(Work *w, RescueView *v, char **reterr) {
 static int save_rescue_plan(Work *w, const RescueView *v, char **reterr) {
         int r;
 
-        w->cluster_id = strdup(v->facts.cluster_id ?: "unknown");
-        if (!w->cluster_id)
+        w->roster.cluster_id = strdup(v->facts.cluster_id ?: "unknown");
+        if (!w->roster.cluster_id)
                 return -ENOMEM;
         r = remember_lost(w, v, reterr);
         if (r >= 0)
@@ -358,7 +358,7 @@ static int rescue_probe_apply(void *world, char **reterr) {
                 return r;
 
         rescue_report_plan(w, &v);
-        if (!w->rescue.confirmed)
+        if (!w->request->rescue.confirmed)
                 return fail(reterr, -ECANCELED, "this was only the plan. To do it, and to lose what it says: %s",
                             command ?: "dhetcd rescue --yes-i-lose-quorum");
         return save_rescue_plan(w, &v, reterr);

@@ -3,14 +3,14 @@
 /* force-new-cluster is for one start: with it, every later start would throw out what was added meanwhile. */
 
 #include "basic/error.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 static int rescue_release_check(void *world, char **reterr) {
         Work *w = world;
 
-        return w->rescue.snapshot && rescue_has_answered(w)
+        return w->request->rescue.snapshot && rescue_has_answered(w)
                        ? skip_step(reterr, "a restored snapshot needs no force-new-cluster")
                        : 1;
 }
@@ -22,7 +22,7 @@ static int rescue_release_apply(void *world, char **reterr) {
 
         if (!rescue_has_answered(w)) { /* the power was cut in rescue-start: its start, to the end */
                 r = rescue_start_alone(w, step_rescue_release.name, reterr);
-                if (r < 0 || w->rescue.snapshot)
+                if (r < 0 || w->request->rescue.snapshot)
                         return r;
         }
         r = rescue_stop_forcing(w, step_rescue_release.name, reterr);

@@ -90,8 +90,9 @@ void rescue_report_plan(Work *w, const RescueView *v) {
 }
 
 char *rescue_command(const Work *w) {
-        return format("dhetcd rescue --yes-i-lose-quorum%s%s%s%s", w->rescue.snapshot ? " --from-snapshot=" : "",
-                      w->rescue.snapshot ?: "", w->rescue.job ? " " : "", w->rescue.job ?: "");
+        return format("dhetcd rescue --yes-i-lose-quorum%s%s%s%s",
+                      w->request->rescue.snapshot ? " --from-snapshot=" : "", w->request->rescue.snapshot ?: "",
+                      w->request->rescue.job ? " " : "", w->request->rescue.job ?: "");
 }
 
 void rescue_report_next(Work *w) {
@@ -99,9 +100,9 @@ void rescue_report_next(Work *w) {
         json_t *lost;
         size_t i;
 
-        if (w->rescue.job)
+        if (w->request->rescue.job)
                 unlock = format("; busctl call %s %s %s Unlock s %s", DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST,
-                                w->rescue.job);
+                                w->request->rescue.job);
         json_array_foreach (txn_recall(w->transaction, "lost"), i, lost)
                 work_event(w, EVENT_RESCUE_NEXT, LOG_WARNING, NULL,
                            "%s must not come back with its old data. As soon as it runs again, there: systemctl "

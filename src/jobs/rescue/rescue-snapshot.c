@@ -79,7 +79,7 @@ int rescue_snapshot_newest(const char *job, RescueSnapshot *ret, char **reterr) 
 }
 
 int rescue_snapshot_find(Work *w, RescueSnapshot *ret, char **reterr) {
-        const char *asked = w->rescue.snapshot;
+        const char *asked = w->request->rescue.snapshot;
         int r;
 
         if (*asked == '/') {

@@ -8,7 +8,7 @@
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/recover/lost-host.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 /* Before etcd may be started: in which boot. */
@@ -51,7 +51,7 @@ int rescue_start_alone(Work *w, const char *step, char **reterr) {
                 r = note_once(w, "ready", reterr);
         else if (!host_is_unreachable(r)) /* without an answer it may have started */
                 (void) (note_once(w, "start-failed", NULL) < 0);
-        if (r >= 0 && !w->rescue.snapshot)
+        if (r >= 0 && !w->request->rescue.snapshot)
                 r = rescue_stop_forcing(w, step, reterr);
         if (r >= 0 && json_is_true(txn_recall(w->transaction, "enabled")))
                 r = host_manage_unit(own->client, w->job, step, "enable", CALL_TIMEOUT, reterr);

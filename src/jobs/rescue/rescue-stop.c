@@ -3,7 +3,7 @@
 /* etcd is stopped, and not started by a boot either: before rescue-start nobody may be answered from data that an undo
  * would discard. */
 
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 static int rescue_stop_apply(void *world, char **reterr) {

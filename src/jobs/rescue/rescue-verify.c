@@ -2,7 +2,7 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 #include "rescue.h"
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */

@@ -4,7 +4,7 @@
 /* What the steps of a rescue share. Its plan has one host, this one: the member that survived. */
 
 #include "jobs/cluster/quorum.h"
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* A snapshot of etcd's data that a job of this host saved, or that was named. */
 typedef struct RescueSnapshot {

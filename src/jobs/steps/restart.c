@@ -5,13 +5,13 @@
  * letter. */
 
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 
 static int restart_check(void *world, char **reterr) {
         const Work *w = world;
 
-        return w->restart_always ? 1 : skip_step(reterr, "a running etcd reads nothing of what was changed");
+        return w->request->restart_always ? 1 : skip_step(reterr, "a running etcd reads nothing of what was changed");
 }
 
 static bool wanted(Work *w, const Host *h) {
@@ -25,10 +25,11 @@ static int restart_apply(void *world, char **reterr) {
 static void restart_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = !w->restart_always;
-        f->restarts = w->restart_always ? CHANGES_MEMBERS | CHANGES_NEW : 0;
-        f->why = w->restart_always ? "restart=always: one at a time, the leader last and only after it has handed over"
-                                   : "a running etcd reads nothing of what was changed";
+        f->skipped = !w->request->restart_always;
+        f->restarts = w->request->restart_always ? CHANGES_MEMBERS | CHANGES_NEW : 0;
+        f->why = w->request->restart_always
+                         ? "restart=always: one at a time, the leader last and only after it has handed over"
+                         : "a running etcd reads nothing of what was changed";
 }
 
 const Step step_restart = {

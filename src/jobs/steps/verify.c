@@ -8,11 +8,11 @@
 #include "jobs/cluster/alarm.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/data-check.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 static int oldest_revision(Work *w, int64_t *ret, char **reterr) {
         *ret = INT64_MAX;
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_(etcd_status_done) EtcdStatus status = {};
                 int r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, reterr);
 
@@ -33,7 +33,7 @@ static int same_data(Work *w, char **reterr) {
         r = oldest_revision(w, &revision, reterr);
         if (r < 0)
                 return r;
-        FOREACH_VOTER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 EtcdHash hash;
 
                 r = etcd_hash_kv(w->etcd, h->client_url, revision, ETCD_TIMEOUT, &hash, reterr);
@@ -64,7 +64,7 @@ static int verify_apply(void *world, char **reterr) {
         r = cluster_members(w, &members, reterr);
         if (r >= 0)
                 r = cluster_check_members(w, members, /* with_new= */ true, reterr);
-        FOREACH_VOTER (h, w)
+        FOREACH_HOST (h, w, HOSTS_VOTERS)
                 if (r >= 0)
                         r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
         if (r >= 0)

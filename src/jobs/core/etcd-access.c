@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The job's etcd client: which CAs it trusts, and how it logs in. */
+#include "etcd-access.h"
+
+#include <sys/stat.h>
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
@@ -9,6 +11,11 @@
 #include "work.h"
 
 #define SECRET_SIZE_MAX 4096U
+#define ENDPOINTS_SIZE_MAX 8192U
+
+char *work_trust_path(const Work *w) {
+        return format("%s/trust.pem", w->dir);
+}
 
 int work_trust(Work *w, const char *pem, char **reterr) {
         _cleanup_free_ char *path = work_trust_path(w);
@@ -26,6 +33,69 @@ int work_trust(Work *w, const char *pem, char **reterr) {
         if (r > 0 && w->etcd)
                 etcd_client_disconnect(w->etcd);
         return r;
+}
+
+int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
+        _cleanup_free_ char *beside = NULL, *cert = NULL, *key = NULL, *configured = NULL, *path = work_trust_path(w);
+        const char *own = facts->authorities;
+        _cleanup_free_ char *all = NULL;
+        struct stat st;
+        int r;
+
+        if (w->config->etcd_ca_file) {
+                r = read_file(w->config->etcd_ca_file, PEM_SIZE_MAX, true, &configured, NULL);
+                if (r < 0)
+                        return fail(reterr, r, "%s cannot be read: %s", w->config->etcd_ca_file, strerror(-r));
+        }
+        r = path_exists(DH_ROOT_CLIENT_DIR);
+        if (r == 0)
+                return fail(reterr, -ENOENT,
+                            "this host has no etcd root client: %s is not there. Start the job on a host that has it, "
+                            "usually a node with an etcd member",
+                            DH_ROOT_CLIENT_DIR);
+        r = client_credentials_find(DH_ROOT_CLIENT_DIR, &beside, &cert, &key, reterr);
+        if (r < 0)
+                return r;
+
+        /* The client's folder is another account's: what is in it counts only on a host that has no member. */
+        all = format("%s\n%s", own && *own ? own : beside ?: "", configured ?: "");
+        if (!all || !path)
+                return -ENOMEM;
+        r = work_trust(w, all, reterr);
+        if (r == 0 && (stat(path, &st) < 0 || st.st_size == 0)) /* else it is known already */
+                return fail(reterr, -ENOKEY,
+                            "no CA certificate of the cluster was found on this host. Name it as CAFile= in "
+                            "/etc/dhetcd/dhetcd.conf, section [etcd]");
+        return r;
+}
+
+int root_client_endpoints(char ***ret, char **reterr) {
+        static const char path[] = DH_ROOT_CLIENT_DIR "/endpoints";
+        _cleanup_free_ char *text = NULL, *why = NULL;
+        _cleanup_strv_ char **endpoints = NULL;
+        char *saved = NULL;
+        int r;
+
+        r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
+        if (r < 0)
+                return fail(
+                        reterr, r,
+                        "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
+                        "node with an etcd member",
+                        error_text(why, r));
+        for (char *word = strtok_r(text, ", \t\r\n", &saved); word; word = strtok_r(NULL, ", \t\r\n", &saved)) {
+                _cleanup_free_ char *endpoint = NULL;
+
+                r = url_from_endpoint(word, &endpoint);
+                if (r >= 0)
+                        r = strv_append(&endpoints, endpoint);
+                if (r == -ENOMEM)
+                        return r;
+        }
+        if (!endpoints)
+                return fail(reterr, -EBADMSG, "%s names no endpoint https://HOST:PORT", path);
+        *ret = TAKE_PTR(endpoints);
+        return 0;
 }
 
 static int read_client_file(const char *name, char **ret, char **reterr) {
@@ -83,7 +153,7 @@ int work_open_etcd(Work *w, char **reterr) {
 int work_set_voters(Work *w) {
         _cleanup_strv_ char **voters = NULL;
 
-        FOREACH_MEMBER (h, w)
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (strv_append(&voters, h->client_url) < 0)
                         return -ENOMEM;
         return voters ? etcd_client_set_voters(w->etcd, voters) : 0;

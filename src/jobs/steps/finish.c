@@ -7,15 +7,15 @@
 #include "basic/error.h"
 #include "finish.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/hosts.h"
-#include "jobs/steps.h"
+#include "jobs/core/hosts.h"
+#include "jobs/steps/steps.h"
 
 /* Also of one that is lost: it is a member. */
 static json_t *addresses_of_nodes(Work *w) {
         json_t *list = json_array();
 
-        FOREACH_PLANNED (h, w)
-                if (h->number > 0 && !h->leaves)
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->number > 0 && !host_leaves(h))
                         (void) json_array_append_new(list, json_string(h->address));
         return list;
 }
@@ -24,18 +24,18 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
         _cleanup_json_ json_t *options = NULL;
 
-        if (w->kind == JOB_REPAIR) /* it has no new members to announce */
+        if (w->request->kind == JOB_REPAIR) /* it has no new members to announce */
                 return 0;
-        options = job_traits(w->kind)->adds
+        options = job_traits(w->request->kind)->adds
                           ? json_pack("{so sb}", "clients", addresses_of_nodes(w), "check", (int) check)
-                          : json_pack("{ss}", "without", w->old);
+                          : json_pack("{ss}", "without", w->request->old);
         if (!options || !cluster)
                 return -ENOMEM;
-        if (h->number > 0 && !h->leaves &&
+        if (h->number > 0 && !host_leaves(h) &&
             json_object_set_new(options, "values",
                                 json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new")) < 0)
                 return -ENOMEM;
-        if (h->this_host && job_traits(w->kind)->adds &&
+        if (h->this_host && job_traits(w->request->kind)->adds &&
             json_object_set_new(options, "made", json_string(step_generate.name)) < 0)
                 return -ENOMEM;
         return host_change(h->client, HOST_METHOD(Configure), w->job, check ? step_unpack.name : step_finish.name,
@@ -55,8 +55,8 @@ static int finish_prove(void *world, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
         int r = cluster ? on_hosts(w, NULL, describe_host, reterr) : -ENOMEM;
 
-        FOREACH_HOST (h, w)
-                if (r >= 0 && h->number > 0 && !h->leaves &&
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (r >= 0 && h->number > 0 && !host_leaves(h) &&
                     (!streq(h->facts.config.initial_cluster, cluster) ||
                      !streq(h->facts.config.initial_cluster_state, "new")))
                         r = fail(reterr, -EUCLEAN, "%s: %s does not list all members, with the state \"new\"",

@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "plan.h"
+#include "jobs/core/plan.h"
 
 extern const Step step_preflight, step_lock, step_backup, step_generate, step_unpack, step_trust_new_ca, step_add_early,
         step_add_learner, step_start, step_sync, step_promote, step_finish, step_restart, step_verify, step_unlock;

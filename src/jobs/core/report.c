@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Where a job reports: the journal, and the status line of its unit. */
+#include "report.h"
 
 #include <pthread.h>
 #include <stdarg.h>
@@ -14,22 +14,30 @@
 /* Protects the logging state of a Work: the per-host threads log too, see on_hosts(). */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
+void reporter_done(Reporter *reporter) {
+        json_decref(reporter->warnings);
+        json_decref(reporter->logged);
+        free(reporter->waits_for);
+}
+
 /* What the present step, or the whole job, adds; NULL where these are several. */
 static const char *node_of_work(const Work *w) {
+        if (!w->request)
+                return NULL;
         if (w->step && w->step->node > 0)
-                return w->nodes[w->step->node - 1];
-        return w->nodes && !w->nodes[1] ? w->nodes[0] : NULL;
+                return w->request->nodes[w->step->node - 1];
+        return w->request->nodes && !w->request->nodes[1] ? w->request->nodes[0] : NULL;
 }
 
 EventContext work_context(const Work *w, const Host *h) {
         return (EventContext){
                 .job = w->job,
                 .step = w->step ? w->step->name : NULL,
-                .step_index = w->step_index,
-                .step_count = w->step_count,
+                .step_index = w->reporter.step_index,
+                .step_count = w->reporter.step_count,
                 .node = node_of_work(w),
                 .host = h ? h->address : NULL,
-                .phase = w->phase,
+                .phase = w->reporter.phase,
                 .member_id = h ? h->member_id : 0,
         };
 }
@@ -42,20 +50,20 @@ void work_event(Work *w, EventKind kind, int priority, const Host *h, const char
         va_start(ap, fmt);
         text = format_args(fmt, ap);
         va_end(ap);
-        if (!w->warnings)
+        if (!w->reporter.warnings)
                 log_event(kind, priority, &context, "%s", text ?: fmt);
         else if (kind == EVENT_WARNING) { /* a probe writes nothing to the journal */
                 pthread_mutex_lock(&lock);
-                (void) json_array_append_new(w->warnings, json_string(text ?: fmt));
+                (void) json_array_append_new(w->reporter.warnings, json_string(text ?: fmt));
                 pthread_mutex_unlock(&lock);
         }
 }
 
 void work_status(const Work *w, const char *text) {
-        if (w->undoing)
+        if (w->reporter.undoing)
                 (void) sd_notifyf(0, "STATUS=Rolling back: %s", text);
         else
-                (void) sd_notifyf(0, "STATUS=[%u/%u] %s: %s", w->step_index, w->step_count,
+                (void) sd_notifyf(0, "STATUS=[%u/%u] %s: %s", w->reporter.step_index, w->reporter.step_count,
                                   w->step ? w->step->name : "start", text);
 }
 
@@ -65,12 +73,12 @@ static bool is_due(Work *w, const char *text) {
         bool due;
 
         pthread_mutex_lock(&lock);
-        last = json_get_integer(w->logged, text, 0);
+        last = json_get_integer(w->reporter.logged, text, 0);
         due = last == 0 || now - last >= (json_int_t) LOG_AGAIN_USEC;
-        if (!w->logged)
-                w->logged = json_object();
+        if (!w->reporter.logged)
+                w->reporter.logged = json_object();
         if (due)
-                (void) json_object_set_new(w->logged, text, json_integer(now));
+                (void) json_object_set_new(w->reporter.logged, text, json_integer(now));
         pthread_mutex_unlock(&lock);
         return due;
 }
@@ -79,7 +87,8 @@ void work_log_step(Work *w, EventKind kind, int priority, const EventContext *co
         const char *step = w->step ? w->step->name : "start";
 
         if (is_due(w, text) || !repeats)
-                log_event(kind, priority, context, "[%u/%u] %s: %s", w->step_index, w->step_count, step, text);
+                log_event(kind, priority, context, "[%u/%u] %s: %s", w->reporter.step_index, w->reporter.step_count,
+                          step, text);
 }
 
 static void log_progress(Work *w, const Host *h, const Progress *progress, const char *fmt, va_list ap) _printf_(4, 0);
@@ -88,7 +97,7 @@ static void log_progress(Work *w, const Host *h, const Progress *progress, const
         _cleanup_free_ char *text = format_args(fmt, ap);
         EventContext context = work_context(w, h);
 
-        if (w->warnings)
+        if (w->reporter.warnings)
                 return;
         context.phase = progress->phase ?: "progress";
         context.unit = progress->unit;
@@ -126,12 +135,12 @@ char *waiting_text(uint64_t since, uint64_t until, const char *why) {
 void work_waits(Work *w, uint64_t until, const char *why) {
         _cleanup_free_ char *text = NULL;
 
-        if (!streq(w->waits_for, why)) {
-                free(w->waits_for);
-                w->waits_for = strdup(why);
-                w->waits_since = now_boot();
+        if (!streq(w->reporter.waits_for, why)) {
+                free(w->reporter.waits_for);
+                w->reporter.waits_for = strdup(why);
+                w->reporter.waits_since = now_boot();
         }
-        text = waiting_text(w->waits_since, until, why);
+        text = waiting_text(w->reporter.waits_since, until, why);
         work_progress(w, "%s", text ?: why);
 }
 

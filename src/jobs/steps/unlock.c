@@ -6,7 +6,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
-#include "hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
@@ -22,7 +22,7 @@ static int note_members(Work *w, char **reterr) {
 
         if (r < 0)
                 return r;
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (etcd_members_find_peer(members, h->peer_url) &&
                     json_array_append_new(list, json_string(h->address)) < 0)
                         return -ENOMEM;
@@ -37,7 +37,7 @@ static int ask_changes(Work *w, Host *h, char **reterr) {
 static int write_changes_file(Work *w, const char *path, char **reterr) {
         _cleanup_json_ json_t *changes = json_object();
 
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (h->changes && json_object_set(changes, h->address, h->changes) < 0)
                         return -ENOMEM;
         return json_file_write(path, changes, reterr);

@@ -8,7 +8,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/steps.h"
+#include "jobs/steps/steps.h"
 
 #define BYTES_PER_SEC (50U << 20) /* for the forecast */
 #define PROGRESS_INTERVAL USEC_PER_SEC
@@ -48,7 +48,7 @@ static Host *furthest_follower(Work *w) {
         Host *furthest = NULL;
         uint64_t applied = 0;
 
-        FOREACH_MEMBER (h, w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
 
                 if (etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, NULL) < 0 || s.leader == 0 ||
@@ -71,7 +71,7 @@ static int find_source(Work *w, Host **ret, char **reterr) {
                 return *ret ? 0 : fail(reterr, r, "%s", error_text(why, r));
         }
         *ret = leader;
-        FOREACH_MEMBER (h, w)
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (h != leader && cluster_follows(w, h, leader, VOTER_LAG_MAX, NULL, NULL, NULL) > 0)
                         *ret = h;
         return 0;

@@ -21,7 +21,7 @@ int describe_host(Work *w, Host *h, char **reterr) _must_check_;
 
 /* Selects hosts for on_hosts(). */
 static inline bool is_member(const Work *w, const Host *h) {
-        return h->member;
+        return host_is_member(h);
 }
 static inline bool is_new(const Work *w, const Host *h) {
         return h->joins > 0;

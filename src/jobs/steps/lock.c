@@ -4,7 +4,7 @@
  * Right after, the first snapshot of each host: what the undo restores. */
 
 #include "basic/error.h"
-#include "hosts.h"
+#include "jobs/core/hosts.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/preflight/preflight.h"
 #include "steps.h"
@@ -18,7 +18,7 @@ static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **r
                 _cleanup_free_ char *why = NULL;
                 int r;
 
-                h->asked_lock = true;
+                h->hold = HOLD_LOCKED;
                 r = host_lock(h->client, w->job, work_this_host(w)->address,
                               json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE), CALL_TIMEOUT,
                               &why);
@@ -28,7 +28,7 @@ static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **r
                     preflight_check_lock(h->address, json_get_string(json_object_get(records, "lock"), "job"),
                                          json_get_string(json_object_get(records, "lock"), "coordinator"), reterr) < 0)
                         return -EBUSY;
-                if (r != -EBUSY || !w->wait || now_boot() >= deadline)
+                if (r != -EBUSY || !w->request->wait || now_boot() >= deadline)
                         return fail(reterr, r, "%s", error_text(why, r));
                 work_waits(w, deadline, why);
                 r = work_sleep(w, USEC_PER_SEC);
@@ -48,7 +48,7 @@ int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
         if (r < 0)
                 return r;
         /* All jobs lock the hosts in the order of the node numbers, so that two never wait for each other. */
-        FOREACH_HOST (h, w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 r = lock_host(w, h, plan, deadline, reterr);
                 if (r < 0)
                         return r;
@@ -73,64 +73,49 @@ static int is_as_planned(Work *w, char **ret_why, char **reterr) {
         return r < 0 ? r : cluster_check_members(w, members, /* with_new= */ false, ret_why) >= 0;
 }
 
-static void forget_hosts(Work *w) {
-        while (w->n_hosts > 0)
-                work_drop_last_host(w);
-        free(w->hosts);
-        free(w->cluster_id);
-        w->hosts = NULL;
-        w->cluster_id = NULL;
-}
+static int plan_again_beside(Work *w, const Roster *old, char **reterr) {
+        int r;
 
-static Host *find_planned(Work *w, const char *address) {
-        FOREACH_PLANNED (h, w)
-                if (streq(h->address, address))
-                        return h;
-        return NULL;
-}
-
-static int plan_again_beside(Work *w, const Work *old, char **reterr) {
-        int r = preflight_probe(w, reterr);
-
-        if (r >= 0 && w->present) {
+        r = preflight_probe(w, reterr);
+        if (r < 0)
+                return r;
+        if (w->present) {
                 w->present = 0;
                 return fail(reterr, -EEXIST, "the nodes were added by another job meanwhile");
         }
-        FOREACH_PLANNED (h, old) {
-                Host *new = r >= 0 ? find_planned(w, h->address) : NULL;
 
-                if (new)
-                        new->asked_lock = h->asked_lock;
-                else if (r >= 0)
-                        r = fail(reterr, -EUCLEAN, "%s was taken out of the cluster meanwhile", h->address);
+        for (size_t i = 0; i < old->n_hosts; i++) {
+                Host *new = work_find_host(w, old->hosts[i].address);
+
+                if (!new)
+                        return fail(reterr, -EUCLEAN, "%s was taken out of the cluster meanwhile",
+                                    old->hosts[i].address);
+                new->hold = old->hosts[i].hold;
         }
-        return r < 0 ? r : work_save_plan(w, reterr);
+        return work_save_plan(w, reterr);
 }
 
-/* A new plan, while the hosts of the old one are locked: those are in it, or the old one stays, for their release. */
+/* Makes a new roster while the hosts of the old one are locked. If that fails the old one stays, for their release. */
 static int plan_again(Work *w, char **reterr) {
-        Work old = { .hosts = w->hosts, .n_hosts = w->n_hosts, .cluster_id = w->cluster_id };
+        Roster old = w->roster;
         int r;
 
-        w->hosts = NULL;
-        w->n_hosts = 0;
-        w->cluster_id = NULL;
+        w->roster = (Roster){};
         r = plan_again_beside(w, &old, reterr);
-        if (r >= 0) {
-                forget_hosts(&old);
-                return 0;
+        if (r < 0) {
+                roster_done(&w->roster);
+                w->roster = old;
+                return r;
         }
-        forget_hosts(w);
-        w->hosts = old.hosts;
-        w->n_hosts = old.n_hosts;
-        w->cluster_id = old.cluster_id;
-        return r;
+
+        roster_done(&old);
+        return 0;
 }
 
 static int lock_what_is(Work *w, char **reterr) {
         for (unsigned plans = 1;; plans++) {
                 _cleanup_free_ char *why = NULL;
-                int r = lock_hosts(w, plans == 1 ? w->wait_timeout : RELOCK_WAIT, reterr);
+                int r = lock_hosts(w, plans == 1 ? w->request->wait_timeout : RELOCK_WAIT, reterr);
 
                 if (r >= 0)
                         r = is_as_planned(w, &why, reterr);

@@ -6,7 +6,7 @@
 
 #include "basic/error.h"
 #include "jobs/recover/lost-host.h"
-#include "steps.h"
+#include "jobs/steps/steps.h"
 
 int skip_step(char **ret_why, const char *why) {
         (void) fail(ret_why, -EALREADY, "%s", why);
@@ -24,7 +24,7 @@ int snapshot_host(Work *w, Host *h, char **reterr) {
 
 static int send_plan(Work *w, Host *h, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
-        int r = h->asked_lock ? work_portable_plan(w, &plan, reterr) : 0;
+        int r = h->hold != HOLD_NONE ? work_portable_plan(w, &plan, reterr) : 0;
 
         return r < 0 || !plan ? r
                               : host_lock(h->client, w->job, work_this_host(w)->address,
@@ -83,7 +83,7 @@ static int relay_host(Work *w, Host *h, char **reterr) {
 /* This host's output is in its journal already. During a rollback, other hosts are queried only once they are
  * undone. */
 static bool should_relay(const Work *w, const Host *h) {
-        return !h->this_host && (!w->undoing || h->undone);
+        return !h->this_host && (!w->reporter.undoing || h->hold == HOLD_UNDONE);
 }
 
 /* That lines cannot be had is no reason to do anything else. */
@@ -92,7 +92,7 @@ void relay_scripts(Work *w) {
         json_t *relayed = before ? json_deep_copy(before) : json_object();
 
         (void) (on_hosts(w, should_relay, relay_host, NULL) < 0);
-        FOREACH_PLANNED (h, w)
+        FOREACH_HOST (h, w, HOSTS_ALL)
                 if (json_array_size(h->relayed) > 0)
                         (void) json_object_set(relayed, h->address, h->relayed);
         if (json_object_size(relayed) == 0 || json_equal(relayed, before))
@@ -121,13 +121,13 @@ static void *run_host_thread(void *userdata) {
 }
 
 int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
-        _cleanup_free_ Thread *threads = calloc(w->n_hosts + 1, sizeof(Thread));
+        _cleanup_free_ Thread *threads = calloc(w->roster.n_hosts + 1, sizeof(Thread));
         size_t n = 0;
         int result = 0;
 
         if (!threads)
                 return -ENOMEM;
-        FOREACH_HOST (h, w)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (!wanted || wanted(w, h))
                         threads[n++] = (Thread){ .w = w, .host = h, .work = work };
         for (size_t i = 1; i < n; i++)
@@ -141,8 +141,9 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
                 Host *h = threads[i].host;
                 const char *why = error_text(threads[i].why, threads[i].r);
 
-                h->unreachable = !h->this_host && host_is_unreachable(threads[i].r);
-                if (h->unreachable && h->leaves && !h->member) /* what has left the cluster holds up no job */
+                if (!host_is_lost(h))
+                        h->reach = !h->this_host && host_is_unreachable(threads[i].r) ? REACH_SILENT : REACH_ANSWERS;
+                if (h->reach == REACH_SILENT && h->role == ROLE_LEFT) /* what has left the cluster holds up no job */
                         threads[i].r = lost_host_leave_out(w, h, why, NULL);
                 result = fail_also(reterr, result, threads[i].r, why);
                 free(threads[i].why);

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Where a job reports: the journal, and the status line of its unit. */
+
+#include "basic/event.h"
+#include "roster.h"
+
+typedef struct Reporter {
+        unsigned step_index, step_count; /* of the present step, from 1 */
+        const char *phase;
+        bool undoing;        /* the whole job */
+        uint64_t step_begun; /* CLOCK_BOOTTIME */
+        json_t *logged;      /* {TEXT: CLOCK_BOOTTIME} of what may be said again and again; owned */
+        char *waits_for;     /* the text of work_waits(), first logged at waits_since; owned */
+        uint64_t waits_since;
+        json_t *warnings; /* of a probe, which writes nothing to the journal; else NULL; owned */
+} Reporter;
+
+void reporter_done(Reporter *reporter);
+
+EventContext work_context(const Work *w, const Host *h); /* of the present step; borrowed */
+void work_event(Work *w, EventKind kind, int priority, const Host *h, const char *format, ...) _printf_(5, 6);
+/* Logs a line for the current step. With `repeats`, the same text is logged at most once a minute. */
+void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text);
+/* Logs progress of the present step, once a minute where the text is the same. */
+void work_progress(Work *w, const char *format, ...) _printf_(2, 3);
+/* The same, about one host (may be NULL), and how far what takes long has come. */
+typedef struct Progress {
+        uint64_t done, total, rate; /* the rate a second; 0: not known */
+        const char *what;           /* "bytes", "entries"; NULL: nothing is counted */
+        const char *phase;          /* NULL: "progress" */
+        const char *unit;           /* the systemd unit it is about, or NULL */
+} Progress;
+void work_progress_of(Work *w, const Host *h, const Progress *progress, const char *format, ...) _printf_(4, 5);
+/* Logs what the job is waiting for; `until` (CLOCK_BOOTTIME) is the deadline. */
+void work_waits(Work *w, uint64_t until, const char *why);
+/* Sets the status line without logging. */
+void work_status(const Work *w, const char *text);
+void work_host_unreachable(void *world, const char *address, uint64_t until); /* for host_client_on_unreachable() */
+/* "waiting since 02:05:10, until 02:10:10: …", both CLOCK_BOOTTIME. Caller frees; NULL on OOM. */
+char *waiting_text(uint64_t since, uint64_t until, const char *why);
+/* Relays what a script printed as a unit of another host into this host's journal. */
+void work_relay(Work *w, const Host *h, const char *unit, char *const *lines);

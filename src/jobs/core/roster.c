@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "roster.h"
+
+#include "basic/error.h"
+#include "work.h"
+
+static void host_done(Host *h) {
+        host_client_free(h->client);
+        free(h->address);
+        free(h->name);
+        free(h->peer_url);
+        free(h->client_url);
+        host_facts_done(&h->facts);
+        free(h->admin.name);
+        free(h->hostname);
+        json_decref(h->changes);
+        json_decref(h->relayed);
+}
+
+void roster_done(Roster *roster) {
+        for (size_t i = 0; i < roster->n_hosts; i++)
+                host_done(roster->hosts + i);
+        free(roster->hosts);
+        free(roster->cluster_id);
+        *roster = (Roster){};
+}
+
+static bool is_in_set(const Host *h, HostSet set) {
+        switch (set) {
+        case HOSTS_ALL:
+                return true;
+        case HOSTS_PRESENT:
+                return !host_is_lost(h);
+        case HOSTS_MEMBERS:
+                return !host_is_lost(h) && host_is_member(h);
+        case HOSTS_VOTERS:
+                return !host_is_lost(h) && host_votes(h);
+        case HOSTS_NEW:
+                return h->joins > 0;
+        }
+        return false;
+}
+
+Host *roster_next(const Roster *roster, HostSet set, const Host *previous) {
+        for (size_t i = previous ? (size_t) (previous - roster->hosts) + 1 : 0; i < roster->n_hosts; i++)
+                if (is_in_set(roster->hosts + i, set))
+                        return roster->hosts + i;
+        return NULL;
+}
+
+int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
+                  const char *client_url, uint64_t member_id, Host **ret) {
+        SshOptions ssh = {
+                .user = w->config->ssh_user,
+                .identity_file = w->config->ssh_identity_file,
+                .known_hosts = w->config->ssh_known_hosts_file,
+                .port = w->config->ssh_port,
+                .connect_timeout = w->config->ssh_connect_timeout_sec,
+        };
+        Host *grown = reallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host)), *h;
+        int r;
+
+        if (!grown)
+                return -ENOMEM;
+        w->roster.hosts = grown;
+        h = w->roster.hosts + w->roster.n_hosts++;
+
+        *h = (Host){
+                .address = strdup(address),
+                .name = copy_or_null(name),
+                .number = number,
+                .peer_url = copy_or_null(peer_url),
+                .client_url = copy_or_null(client_url),
+                .member_id = member_id,
+        };
+        if (member_id != 0 && streq(address, w->request->old))
+                h->role = ROLE_LEAVING;
+        else
+                h->joins = request_position_of(w->request, address);
+        if (h->joins > 0)
+                h->role = ROLE_JOINING;
+        else if (member_id != 0 && h->role != ROLE_LEAVING)
+                h->role = ROLE_MEMBER;
+        h->this_host = address_is_local(address) > 0;
+        if (!h->address || (name && !h->name) || (peer_url && !h->peer_url) || (client_url && !h->client_url))
+                return -ENOMEM;
+        r = host_client_new(address, h->this_host, &ssh, w->cancel_fd, &h->client);
+        if (r < 0)
+                return r;
+        host_client_on_unreachable(h->client, work_host_unreachable, w);
+
+        *ret = h;
+        return 0;
+}
+
+void work_drop_last_host(Work *w) {
+        host_done(w->roster.hosts + --w->roster.n_hosts);
+}
+
+int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reterr) {
+        char seen[ADDRESS_MAX];
+        json_t *address;
+        size_t i;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (address_seen_by(h->address, seen) >= 0 && address_check(seen) >= 0)
+                        return work_add_host(w, seen, NULL, 0, NULL, NULL, 0, ret);
+        json_array_foreach (facts->addresses, i, address) {
+                const char *s = json_string_value(address);
+
+                if (s && address_check(s) >= 0 && address_is_local(s) > 0)
+                        return work_add_host(w, s, NULL, 0, NULL, NULL, 0, ret);
+        }
+        return fail(reterr, -EADDRNOTAVAIL, "this host has no address that others could reach");
+}
+
+Host *work_node(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (w->step && h->joins > 0 && h->joins == w->step->node)
+                        return h;
+        return NULL;
+}
+
+Host *work_this_host(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->this_host)
+                        return h;
+        return NULL;
+}
+
+Host *work_find_host(const Work *w, const char *address) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (streq(h->address, address))
+                        return h;
+        return NULL;
+}
+
+Host *work_old_member(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_leaves(h))
+                        return h;
+        return NULL;
+}
+
+bool work_replaces_in_place(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                if (streq(h->address, w->request->old))
+                        return true;
+        return false;
+}
+
+Host *work_find_member(const Work *w, uint64_t member_id) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (member_id != 0 && h->member_id == member_id)
+                        return h;
+        return NULL;
+}
+
+size_t work_members(const Work *w) {
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                n += host_is_member(h);
+        return n;
+}
+
+size_t work_members_after(const Work *w) {
+        size_t n = job_traits(w->request->kind)->adds ? strv_length(w->request->nodes) : 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                n += h->role == ROLE_MEMBER;
+        return n;
+}
+
+int work_set_coordinator(Work *w, char **reterr) {
+        Host *own = work_this_host(w);
+
+        if (!own)
+                return fail(reterr, -ENODEV, "this host is not one of the job's");
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_client_set_coordinator(h->client, own->address) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+bool work_concerns(const Step *step, unsigned bits, const Host *h) {
+        return (bits & CHANGES_THIS_HOST && h->this_host) || (bits & CHANGES_MEMBERS && host_is_member(h)) ||
+               (bits & CHANGES_NEW && h->joins > 0 && (step->node == 0 || step->node == h->joins));
+}
+
+char *work_initial_cluster(const Work *w, const Host *newest) {
+        _cleanup_strv_ char **entries = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                _cleanup_free_ char *entry = NULL;
+
+                if (h->number == 0 || (newest ? h->joins > newest->joins : host_leaves(h)))
+                        continue;
+                entry = format("%s=%s", h->name, h->peer_url);
+                if (!entry || strv_append(&entries, entry) < 0)
+                        return NULL;
+        }
+        return strv_join(entries, ",");
+}
