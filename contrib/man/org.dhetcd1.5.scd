@@ -119,7 +119,8 @@ the three methods, and *receive_sender*, to all but the users of *dhetcd*.
 no more than a job, its ID alone will do. The bus itself refuses them to all but root and the group *dhetcd-ssh*, as whom
 other hosts log in. *Describe*, *Examine*, *Recall*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
 others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
-*ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Deliver*, *Snapshot*,
+*ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Settings* gives the
+job that has locked this member its shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
 *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 

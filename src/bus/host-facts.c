@@ -45,6 +45,8 @@ static const struct {
         FIELD(FLAG, config.strict_reconfig_check),
         FIELD(FLAG, config.force_new_cluster),
         FIELD(LIST, config.settings),
+        FIELD(LIST, config.all_settings),
+        FIELD(TEXT, config.settings_error),
         FIELD(TEXT, authorities),
         FIELD(LIST, certificates),
         FIELD(TEXT, data_directory.path),

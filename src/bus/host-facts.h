@@ -36,6 +36,10 @@ typedef struct HostFacts {
                 bool strict_reconfig_check, force_new_cluster;
                 const json_t
                         *settings; /* { KEY: s }: what has to be equal on all members, as far as it is in the file */
+                /* { KEY: s }: every setting that is not the member's own, nor etcd's default, with the digest of a
+                 * file in place of its path. Equal on hosts that agree. */
+                const json_t *all_settings;
+                const char *settings_error; /* why that is missing, or why a file that it names cannot be read */
         } config;
         const char *authorities;    /* PEM of all CA certificates that it trusts, peer's and client's */
         const json_t *certificates; /* [ { "file": s, "not_before_usec": int, "not_after_usec": int } ] */

@@ -5,6 +5,7 @@ deephaven = declare_dependency(
     'authorities.c', 'installer-output.c', 'installer.c', 'package-archive.c',
     'package-check.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
     'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-nodes.c',
+    'yaml/config-settings.c',
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',
     include_directories : src_inc,
     dependencies : [basic, libyaml, libarchive, libcrypto]),

@@ -102,6 +102,19 @@ int host_changes(HostClient *h, const char *job, const char *step, uint64_t time
         return *ret ? 0 : host_client_bad_answer(h, "Changes", reterr);
 }
 
+int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *answer = NULL;
+        int r;
+
+        r = host_client_call(h, HOST_METHOD(Settings), request(job, NULL), timeout, &answer, reterr);
+        if (r < 0)
+                return r;
+        if (!json_is_object(json_object_get(answer, "values")) || !json_is_object(json_object_get(answer, "files")))
+                return host_client_bad_answer(h, "Settings", reterr);
+        *ret = TAKE_PTR(answer);
+        return 0;
+}
+
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
                        char ***ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;

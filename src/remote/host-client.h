@@ -122,6 +122,10 @@ int host_compare(HostClient *h, const char *job, const char *step, uint64_t time
 int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret,
                  char **reterr) _must_check_;
 
+/* Settings(job) → values, files: the settings of config.yaml that are not this member's own, and the files that they
+ * name, which may be secrets. The answer is for Unpack's "settings", and goes into no message or log. */
+int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
+
 /* Deliver(job, package (Base64), digest): kept as host/JOB/package/dh_etcd_config.tgz, 0600; verified against the
  * digest. */
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,

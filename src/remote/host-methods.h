@@ -33,6 +33,7 @@ typedef enum MethodFlags {
         X(AdminUser, admin_user, METHOD_ADMIN)                                                                         \
         X(TryConnect, try_connect, 0)                                                                                  \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
+        X(Settings, settings, METHOD_LOCKED)                                                                           \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
         X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                            \
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \

@@ -10,6 +10,7 @@ else
     'calendar' : [['../../src/cli/verbs/calendar.c'], basic],
     'cluster-cnf' : [[], disk],
     'config' : [[], basic],
+    'config-settings' : [[], disk],
     'config-yaml' : [[], disk],
     'config-yaml-edit' : [[], disk],
     'data-directory' : [[], disk],

@@ -47,6 +47,7 @@ typedef struct Builder {
         size_t n_anchors;
         size_t n_values; /* every alias counts as all that it stands for */
         size_t documents;
+        size_t last_end; /* of the last event that has any text */
 } Builder;
 
 YamlDocument *yaml_document_free(YamlDocument *d) {
@@ -337,8 +338,8 @@ static int close_level(Builder *b, const yaml_event_t *event, char **reterr) {
         json_decref(level->merged);
         if (b->depth == 0)
                 b->document->end = byte_of(b, &event->start_mark);
-        if (entry)
-                entry->end = byte_of(b, &event->end_mark);
+        if (entry) /* The end of a block has no text, and its mark lies behind the comments of the next key. */
+                entry->end = b->last_end;
         if (anchor)
                 r = add_anchor(b, anchor, value, b->n_values - level->n_before, SIZE_MAX);
         return r < 0 ? r : put_value(b, value, &event->start_mark, reterr);
@@ -363,6 +364,9 @@ static int take_value(Builder *b, const yaml_event_t *event, char **reterr) {
 
 static int take_event(Builder *b, const yaml_event_t *event, char **reterr) {
         const Level *level = b->depth > 0 ? &b->levels[b->depth - 1] : NULL;
+
+        if (event->end_mark.index > event->start_mark.index)
+                b->last_end = byte_of(b, &event->end_mark);
 
         switch (event->type) {
         case YAML_STREAM_START_EVENT:

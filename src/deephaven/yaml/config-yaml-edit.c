@@ -150,8 +150,44 @@ static char *quoted(const char *value, char quote) {
         return text;
 }
 
+/* On one line: JSON is YAML. Words and paths need no quotes. */
+static char *json_text(const json_t *value, bool flow) {
+        const char *word = json_string_value(value);
+
+        if (word && is_plain_safe(word + (*word == '/'), flow))
+                return strdup(word);
+        return json_to_text(value, JSON_ENCODE_ANY);
+}
+
+/* What follows the colon of a key in a block mapping. A mapping gets a line for each of its keys. */
+static char *block_text(const Text *t, const YamlDocument *d, const json_t *value) {
+        const char *indent = t->data + line_start(t, d->entries[0].key_start, NULL), *key;
+        _cleanup_free_ char *text = NULL;
+        json_t *member;
+
+        if (json_object_size(value) == 0) {
+                text = json_text(value, /* flow= */ false);
+                return text ? format(" %s", text) : NULL;
+        }
+        json_object_foreach ((json_t *) value, key, member) {
+                _cleanup_json_ json_t *key_string = json_string(key);
+                _cleanup_free_ char *before = TAKE_PTR(text), *name = json_text(key_string, /* flow= */ true),
+                                    *written = json_text(member, /* flow= */ false);
+
+                if (!name || !written)
+                        return NULL;
+                text = format("%s%s%.*s  %s: %s", before ?: "", usual_break(t), (int) strspn(indent, " "), indent, name,
+                              written);
+                if (!text)
+                        return NULL;
+        }
+        return TAKE_PTR(text);
+}
+
 /* `quote`: the style of what is there; 0 and '|' are none. */
 static char *value_text(const ConfigEdit *edit, const json_t *wanted, char quote, bool flow) {
+        if (edit->json)
+                return json_text(edit->json, flow);
         if (!json_is_string(wanted))
                 return strdup(edit->value);
         if (quote == '\'' || quote == '"')
@@ -270,14 +306,28 @@ static int add_member(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
 
 static int add_line(Text *t, const YamlDocument *d, const ConfigEdit *edit, const json_t *wanted) {
         size_t first = line_start(t, d->entries[0].key_start, NULL), at = d->open_block ? first : d->end;
-        _cleanup_free_ char *value = value_text(edit, wanted, 0, false), *text = NULL;
+        _cleanup_free_ char *value = edit->json ? block_text(t, d, wanted) : value_text(edit, wanted, 0, false);
+        _cleanup_free_ char *text = NULL;
         const char *newline = usual_break(t), *indent = t->data + first;
         bool ended = line_start(t, at, NULL) == at;
 
         if (value)
-                text = format("%s%.*s%s: %s%s", ended ? "" : newline, (int) strspn(indent, " "), indent, edit->key,
-                              value, ended ? newline : "");
+                text = format("%s%.*s%s:%s%s%s", ended ? "" : newline, (int) strspn(indent, " "), indent, edit->key,
+                              edit->json ? "" : " ", value, ended ? newline : "");
         return text ? splice(t, at, at, text) : -ENOMEM;
+}
+
+/* Everything from the key's colon on is written anew, where the old or the new value is a list or a mapping. */
+static int replace_whole(Text *t, const YamlDocument *d, const YamlEntry *e, const json_t *wanted) {
+        _cleanup_free_ char *value = d->flow ? json_text(wanted, /* flow= */ true) : block_text(t, d, wanted);
+        _cleanup_free_ char *text = NULL;
+
+        if (!value)
+                return -ENOMEM;
+        text = format(":%s%s", d->flow ? " " : "", value);
+        if (!text)
+                return -ENOMEM;
+        return splice(t, e->key_end, e->end, text);
 }
 
 /* ---- one edit ---- */
@@ -286,7 +336,9 @@ static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
         const YamlEntry *e = yaml_document_find(d, edit->key);
         _cleanup_free_ char *value = NULL;
 
-        if (e && !e->scalar)
+        if (e && edit->json && wanted && (!e->scalar || json_is_array(wanted) || json_is_object(wanted)))
+                return replace_whole(t, d, e, wanted);
+        if (e && !e->scalar && !edit->json)
                 return fail(reterr, -EBADMSG, "the value of '%s' is a list or a mapping; write it as \"%s: VALUE\"",
                             edit->key, edit->key);
         if (!wanted)
@@ -328,7 +380,9 @@ static int apply(Text *t, const ConfigEdit *edit, char **reterr) {
         r = yaml_document_parse(t->data, t->size, &d, reterr);
         if (r < 0)
                 return r;
-        if (edit->value) {
+        if (edit->json)
+                wanted = json_is_null(edit->json) ? NULL : json_incref((json_t *) edit->json);
+        else if (edit->value) {
                 wanted = edit->plain ? yaml_plain_value(edit->value) : json_string(edit->value);
                 if (wanted && !json_is_number(wanted) && !json_is_boolean(wanted)) {
                         json_decref(wanted);
@@ -346,7 +400,7 @@ static int apply(Text *t, const ConfigEdit *edit, char **reterr) {
 }
 
 static int check_edit(const ConfigEdit *edit, char **reterr) {
-        if (!edit->key[0] || edit->key[strspn(edit->key, "abcdefghijklmnopqrstuvwxyz-")] != '\0')
+        if (!edit->key[0] || edit->key[strspn(edit->key, CONFIG_KEY_CHARACTERS)] != '\0')
                 return fail(reterr, -EINVAL, "'%s' is not a key of config.yaml", edit->key);
         for (const char *p = edit->value; p && *p; p++)
                 if ((unsigned char) *p < ' ' || *p == 0x7f)

@@ -41,10 +41,13 @@ int config_yaml_read(const char *path, ConfigYaml **ret, char **reterr) _must_ch
  * the others need ConfigEdit.plain. */
 int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, char **reterr) _must_check_;
 
+#define CONFIG_KEY_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
+
 typedef struct ConfigEdit {
-        const char *key;   /* of the top level: lower-case letters and '-'; its value is no list or mapping */
-        const char *value; /* no control characters; NULL: the key goes with its line, comment lines stay */
-        bool plain;        /* written without quotes where YAML then reads it as a number or a boolean: 100, true */
+        const char *key;    /* of the top level, of CONFIG_KEY_CHARACTERS */
+        const char *value;  /* no control characters; NULL: the key goes with its line, comment lines stay */
+        bool plain;         /* written without quotes where YAML then reads it as a number or a boolean: 100, true */
+        const json_t *json; /* in place of `value`: any value, or null; may replace a list or a mapping */
 } ConfigEdit;
 
 /* Changes, adds and removes top-level keys; every other byte stays (comments, quotes, odd spacing, CRLF). A value that

@@ -26,6 +26,7 @@
 #include "disk/lock-file.h"
 #include "disk/own-address.h"
 #include "disk/roots.h"
+#include "host/settings/settings.h"
 #include "deephaven/authorities.h"
 #include "deephaven/vendor-scripts.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -164,9 +165,11 @@ static void add_config_yaml(json_t *facts, const ConfigYaml *c) {
         FACT(facts, config.advertise_client_urls, string_or_null(c->advertise_client_urls));
         FACT(facts, config.strict_reconfig_check, json_boolean(c->strict_reconfig_check));
         FACT(facts, config.force_new_cluster, json_boolean(c->force_new_cluster));
-        if (untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, NULL) >= 0 &&
-            config_yaml_shared_settings(text, size, &settings, NULL) >= 0)
+        if (untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, NULL) < 0)
+                return;
+        if (config_yaml_shared_settings(text, size, &settings, NULL) >= 0)
                 FACT(facts, config.settings, settings);
+        settings_add_facts(facts, text, size);
 }
 
 static void add_authorities_of(char **pem, const char *path) {

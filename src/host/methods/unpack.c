@@ -10,6 +10,7 @@
 #include "host/edit-config.h"
 #include "host/request.h"
 #include "host/script.h"
+#include "host/settings/settings.h"
 #include "deephaven/package.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -92,7 +93,12 @@ static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
                 r = run_packager(c, stage, "unpackage-client", NULL, reterr);
         if (r >= 0)
                 r = check_unpacked(c, stage, package, reterr);
-        return r < 0 ? r : edit_config(stage, json_object_get(c->request, "values"), reterr);
+        if (r < 0)
+                return r;
+        r = settings_adopt(c, stage, reterr);
+        if (r < 0)
+                return r;
+        return edit_config(stage, json_object_get(c->request, "values"), reterr);
 }
 
 int unpack_run(const Call *c, json_t **ret, char **reterr) {

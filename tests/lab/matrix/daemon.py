@@ -41,6 +41,7 @@ WAYS = {
     "host.Describe": EARLY, "host.AdminUser": EARLY._replace(roles=("job", "new")), "host.TryConnect": EARLY, "host.Lock": EARLY,
     "host.Snapshot": EARLY,
     "host.Unlock": Way(ends=("succeeded",)),
+    "host.Settings": Way(roles=("job",)),
     "host.Generate": Way(roles=("job",)),
     "host.Unpack": Way(roles=("new",)),
     "host.Enable": Way(roles=("new",)),

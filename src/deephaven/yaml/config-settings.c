@@ -1,0 +1,377 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "config-settings.h"
+
+#include <assert.h>
+#include <ctype.h>
+
+#include "basic/error.h"
+#include "config-yaml-document.h"
+#include "config-yaml.h"
+
+#define AUTH_TOKEN "auth-token"
+#define LOG_OUTPUTS "log-outputs"
+#define SUMMARY_VALUE_MAX 2048U
+
+static const char *const sections[] = { "client-transport-security", "peer-transport-security", NULL };
+static const char *const certificate_keys[] = { "cert-file", "key-file", "client-cert-file", "client-key-file", NULL };
+static const char *const token_files[] = { "pub-key", "priv-key", NULL };
+
+static bool is_one_of(const char *const *list, const char *word) {
+        return strv_contains((char *const *) list, word);
+}
+
+static bool starts_with(const char *text, const char *prefix) {
+        return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static bool ends_with(const char *text, const char *suffix) {
+        return strlen(text) >= strlen(suffix) && streq(text + strlen(text) - strlen(suffix), suffix);
+}
+
+/* etcd has no key of another form, and ignores keys that it does not know. */
+static bool is_etcd_key(const char *key) {
+        return *key && strlen(key) < 100 && key[strspn(key, CONFIG_KEY_CHARACTERS)] == '\0';
+}
+
+/* Of the top level. A key that a later etcd brings is a shared one unless its name says otherwise. */
+static bool is_shared_key(const char *key) {
+        static const char *const own[] = { "name", "data-dir", "wal-dir", "force-new-cluster", NULL };
+
+        if (!is_etcd_key(key) || is_one_of(own, key) || is_one_of(sections, key))
+                return false;
+        return !ends_with(key, "-urls") && !ends_with(key, "-instance-id") && !starts_with(key, "initial-cluster") &&
+               !starts_with(key, "discovery");
+}
+
+bool config_setting_is_trust(const char *key) {
+        return ends_with(key, ".trusted-ca-file");
+}
+
+static bool has_text(const json_t *object, const char *key) {
+        return json_string_length(json_object_get(object, key)) > 0;
+}
+
+/* ---- log files that are named after their member ---- */
+
+typedef struct Identity {
+        char address[ADDRESS_MAX];
+        const char *words[3]; /* as in placeholders[]; each may be NULL */
+} Identity;
+
+static const char *const placeholders[] = { "${name}", "${address}", "${hostname}" };
+
+static void identity_read(const json_t *config, const char *hostname, Identity *ret) {
+        uint16_t port;
+
+        *ret = (Identity){ .words = { json_get_string(config, "name"), NULL, hostname } };
+        if (address_from_url(json_get_string(config, "initial-advertise-peer-urls") ?: "", ret->address, &port) >= 0)
+                ret->words[1] = ret->address;
+}
+
+/* Replaces the word wherever no letter or digit adjoins it. NULL on OOM. */
+static char *replace_word(const char *text, const char *word, const char *with) {
+        _cleanup_free_ char *result = strdup("");
+        const char *rest = text;
+
+        for (const char *at = text; result && (at = strstr(at, word)); at += strlen(word)) {
+                char *longer;
+
+                if ((at > text && isalnum((unsigned char) at[-1])) || isalnum((unsigned char) at[strlen(word)]))
+                        continue;
+                longer = format("%s%.*s%s", result, (int) (at - rest), rest, with);
+                free(result);
+                result = longer;
+                rest = at + strlen(word);
+        }
+        return result ? format("%s%s", result, rest) : NULL;
+}
+
+static int translate_log_outputs(json_t *settings, const Identity *identity, bool to_placeholders) {
+        json_t *output;
+        size_t i;
+
+        json_array_foreach (json_object_get(settings, LOG_OUTPUTS), i, output)
+                for (size_t k = 0; k < ELEMENTSOF(placeholders); k++) {
+                        const char *path = json_string_value(output), *word = identity->words[k];
+                        _cleanup_free_ char *translated = NULL;
+
+                        if (!path || !strchr(path, '/') || !word || !*word)
+                                continue;
+                        if (!to_placeholders)
+                                translated = replace_word(path, placeholders[k], word);
+                        else if (!streq(word, "etcd")) /* as in /var/log/etcd, on every host */
+                                translated = replace_word(path, word, placeholders[k]);
+                        else
+                                continue;
+                        if (!translated || json_string_set(output, translated) < 0)
+                                return -ENOMEM;
+                }
+        return 0;
+}
+
+/* ---- reading ---- */
+
+static int read_section(const json_t *config, const char *section, json_t *settings) {
+        json_t *values = json_object_get(config, section), *value;
+        const char *key;
+
+        json_object_foreach (values, key, value) {
+                _cleanup_free_ char *name = NULL;
+
+                if (!is_etcd_key(key) || is_one_of(certificate_keys, key) || json_is_null(value))
+                        continue;
+                if (streq(key, "trusted-ca-file") && !has_text(values, key))
+                        continue;
+                if (streq(key, "auto-tls") && has_text(values, "cert-file")) /* then etcd ignores it */
+                        continue;
+                name = format("%s.%s", section, key);
+                if (!name || json_object_set_new(settings, name, json_deep_copy(value)) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+int config_settings_read(const char *text, size_t size, const char *hostname, json_t **ret, char **reterr) {
+        _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
+        _cleanup_json_ json_t *settings = json_object();
+        Identity identity;
+        const char *key;
+        json_t *value;
+        int r;
+
+        assert(text);
+        assert(ret);
+
+        if (!settings)
+                return -ENOMEM;
+        r = yaml_document_parse(text, size, &d, reterr);
+        if (r < 0)
+                return r;
+
+        json_object_foreach (d->value, key, value)
+                if (is_shared_key(key) && !json_is_null(value) &&
+                    json_object_set_new(settings, key, json_deep_copy(value)) < 0)
+                        return -ENOMEM;
+        for (const char *const *section = sections; *section; section++) {
+                r = read_section(d->value, *section, settings);
+                if (r < 0)
+                        return r;
+        }
+
+        identity_read(d->value, hostname, &identity);
+        r = translate_log_outputs(settings, &identity, /* to_placeholders= */ true);
+        if (r < 0)
+                return r;
+        *ret = TAKE_PTR(settings);
+        return 0;
+}
+
+/* ---- writing ---- */
+
+/* A TLS section with the node's own certificates and the members' other keys. */
+static int merge_section(const json_t *config, const char *section, json_t *settings, json_t **ret) {
+        json_t *own = json_object_get(config, section), *value;
+        _cleanup_json_ json_t *merged = json_object();
+        const char *key;
+
+        if (!merged)
+                return -ENOMEM;
+        json_object_foreach (own, key, value)
+                if ((is_one_of(certificate_keys, key) || json_is_null(value)) &&
+                    json_object_set(merged, key, value) < 0)
+                        return -ENOMEM;
+
+        json_object_foreach (settings, key, value) {
+                const char *name;
+
+                if (!starts_with(key, section) || key[strlen(section)] != '.')
+                        continue;
+                name = key + strlen(section) + 1;
+                if (!is_etcd_key(name) || is_one_of(certificate_keys, name))
+                        continue;
+                if (config_setting_is_trust(key) && has_text(own, name))
+                        value = json_object_get(own, name);
+                if (json_object_set(merged, name, value) < 0)
+                        return -ENOMEM;
+        }
+
+        if (json_is_true(json_object_get(merged, "auto-tls")))
+                for (const char *const *name = certificate_keys; *name; name++)
+                        (void) json_object_del(merged, *name);
+        *ret = TAKE_PTR(merged);
+        return 0;
+}
+
+/* { KEY: VALUE, or null to remove it } for the top level. */
+static int find_changes(json_t *config, json_t *settings, json_t **ret) {
+        _cleanup_json_ json_t *changes = json_object();
+        const char *key;
+        json_t *value;
+        int r;
+
+        if (!changes)
+                return -ENOMEM;
+        json_object_foreach (config, key, value)
+                if (is_shared_key(key) && !json_is_null(value) && json_object_set(changes, key, json_null()) < 0)
+                        return -ENOMEM;
+        json_object_foreach (settings, key, value)
+                if (is_shared_key(key) && json_object_set(changes, key, value) < 0)
+                        return -ENOMEM;
+
+        for (const char *const *section = sections; *section; section++) {
+                _cleanup_json_ json_t *merged = NULL;
+
+                r = merge_section(config, *section, settings, &merged);
+                if (r < 0)
+                        return r;
+                if (json_object_set(changes, *section, json_object_size(merged) > 0 ? merged : json_null()) < 0)
+                        return -ENOMEM;
+        }
+        *ret = TAKE_PTR(changes);
+        return 0;
+}
+
+int config_settings_apply(const char *text, size_t size, const char *hostname, const json_t *settings, char **ret,
+                          size_t *ret_size, char **reterr) {
+        _cleanup_json_ json_t *wanted = json_deep_copy(settings), *changes = NULL;
+        _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
+        _cleanup_free_ ConfigEdit *edits = NULL;
+        Identity identity;
+        const char *key;
+        json_t *value;
+        size_t n = 0;
+        int r;
+
+        assert(text);
+        assert(settings);
+
+        if (!wanted)
+                return -ENOMEM;
+        r = yaml_document_parse(text, size, &d, reterr);
+        if (r < 0)
+                return r;
+        identity_read(d->value, hostname, &identity);
+        r = translate_log_outputs(wanted, &identity, /* to_placeholders= */ false);
+        if (r < 0)
+                return r;
+        r = find_changes(d->value, wanted, &changes);
+        if (r < 0)
+                return r;
+
+        edits = calloc(json_object_size(changes), sizeof(ConfigEdit));
+        if (!edits)
+                return -ENOMEM;
+        json_object_foreach (changes, key, value)
+                edits[n++] = (ConfigEdit){ .key = key, .json = value };
+        return config_yaml_edit(text, size, edits, n, ret, ret_size, reterr);
+}
+
+/* ---- the files that settings name ---- */
+
+/* In "jwt,pub-key=PATH,priv-key=PATH,…", the value of an option; it ends at the next comma. */
+static const char *token_option(const char *token, const char *option) {
+        for (const char *at = token ? strchr(token, ',') : NULL; at; at = strchr(at + 1, ','))
+                if (starts_with(at + 1, option) && at[1 + strlen(option)] == '=')
+                        return at + strlen(option) + 2;
+        return NULL;
+}
+
+int config_settings_files(const json_t *settings, json_t **ret) {
+        _cleanup_json_ json_t *files = json_object();
+        const char *key;
+        json_t *value;
+
+        if (!files)
+                return -ENOMEM;
+        json_object_foreach ((json_t *) settings, key, value)
+                if (ends_with(key, "-file") && has_text(settings, key) && json_object_set(files, key, value) < 0)
+                        return -ENOMEM;
+
+        for (const char *const *option = token_files; *option; option++) {
+                const char *path = token_option(json_get_string(settings, AUTH_TOKEN), *option);
+                _cleanup_free_ char *id = NULL;
+
+                if (!path || strcspn(path, ",") == 0)
+                        continue;
+                id = format(AUTH_TOKEN ".%s", *option);
+                if (!id || json_object_set_new(files, id, json_stringn(path, strcspn(path, ","))) < 0)
+                        return -ENOMEM;
+        }
+        *ret = TAKE_PTR(files);
+        return 0;
+}
+
+int config_settings_set_file(json_t *settings, const char *id, const char *path) {
+        const char *token = json_get_string(settings, AUTH_TOKEN), *old;
+        json_t *changed;
+
+        if (!starts_with(id, AUTH_TOKEN "."))
+                return json_object_set_new(settings, id, json_string(path)) < 0 ? -ENOMEM : 0;
+
+        old = token_option(token, id + strlen(AUTH_TOKEN "."));
+        if (!old)
+                return -ENOENT;
+        changed = json_sprintf("%.*s%s%s", (int) (old - token), token, path, old + strcspn(old, ","));
+        return json_object_set_new(settings, AUTH_TOKEN, changed) < 0 ? -ENOMEM : 0;
+}
+
+/* ---- comparing ---- */
+
+/* Only defaults that all supported versions of etcd share, or that differ in nothing but the form of log lines. */
+static bool is_default(const char *key, const char *value) {
+        static const char *const defaults[][2] = {
+                { "auth-token", "simple" },
+                { "auto-compaction-mode", "periodic" },
+                { "auto-compaction-retention", "0" },
+                { "election-timeout", "1000" },
+                { "enable-pprof", "false" },
+                { "heartbeat-interval", "100" },
+                { "log-level", "info" },
+                { "log-outputs", "[\"default\"]" },
+                { "log-outputs", "[\"stderr\"]" },
+                { "logger", "zap" },
+                { "max-request-bytes", "1572864" },
+                { "max-snapshots", "5" },
+                { "max-txn-ops", "128" },
+                { "max-wals", "5" },
+                { "quota-backend-bytes", "0" },
+                { "quota-backend-bytes", "2147483648" },
+                { "strict-reconfig-check", "true" },
+        };
+
+        if (strchr(key, '.'))
+                return streq(value, "false");
+        for (size_t i = 0; i < ELEMENTSOF(defaults); i++)
+                if (streq(defaults[i][0], key) && streq(defaults[i][1], value))
+                        return true;
+        return false;
+}
+
+int config_settings_summarize(const json_t *settings, json_t **ret) {
+        _cleanup_json_ json_t *summary = json_object();
+        const char *key;
+        json_t *value;
+
+        if (!summary)
+                return -ENOMEM;
+        json_object_foreach ((json_t *) settings, key, value) {
+                _cleanup_free_ char *text = NULL, *shown = NULL;
+
+                if (config_setting_is_trust(key) || strstr(key, "password") || strstr(key, "secret"))
+                        text = strdup("set");
+                else if (json_is_string(value))
+                        text = strdup(json_string_value(value));
+                else
+                        text = json_to_text(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SORT_KEYS);
+                if (!text)
+                        return -ENOMEM;
+                if (is_default(key, text))
+                        continue;
+                shown = text_limit(text, SUMMARY_VALUE_MAX, /* printable= */ true);
+                if (!shown || json_object_set_new(summary, key, json_string(shown)) < 0)
+                        return -ENOMEM;
+        }
+        *ret = TAKE_PTR(summary);
+        return 0;
+}
