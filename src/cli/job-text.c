@@ -82,6 +82,9 @@ void job_fields(const json_t *job, JobField on_field, void *userdata) {
         } fields[] = {
                 { json_get_integer(job, "ended_usec", 0) > 0 ? "Result" : "Now",
                   copy_or_null(json_get_string(job, "text")) },
+                { "Unreadable", streq(json_get_string(job, "state"), "unreadable")
+                                        ? NULL
+                                        : copy_or_null(json_get_string(job, "unreadable")) },
                 { "Nodes", json_join(json_object_get(job, "nodes"), " ") },
                 { "Requested by", copy_or_null(json_get_string(job, "user")) },
                 { "Queued", time_to_string((uint64_t) json_get_integer(job, "queued_usec", 0), TIME_ZONE) },

@@ -51,6 +51,7 @@ static const struct {
         { "failed", COLOUR_RED, EXIT_FAILED },
         { "stuck", COLOUR_RED, EXIT_STUCK },
         { "rescued", COLOUR_GREY, EXIT_STUCK },
+        { "unreadable", COLOUR_RED, EXIT_FAILED },
         { "done", COLOUR_GREEN, EXIT_FAILED },
         { "undone", COLOUR_YELLOW, EXIT_FAILED },
         { "undoing", COLOUR_YELLOW, EXIT_FAILED },

@@ -138,7 +138,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
         for (size_t i = q->n; i > 0; i--) {
                 Job *j = q->jobs[i - 1];
 
-                if (job_state_is_open(j->state) || j->state == JOB_STUCK)
+                if (job_state_is_open(j->state) || j->state == JOB_STUCK || j->kept)
                         continue;
                 if (j->kind == JOB_BACKUP && j->state == JOB_SUCCEEDED) {
                         if (++backups > keep->keep_backups)

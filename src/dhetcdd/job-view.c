@@ -2,14 +2,14 @@
 
 #include "job-view.h"
 
+#include <sys/stat.h>
+
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "job-steps.h"
-
-#define CHANGES_SIZE_MAX (8U * 1024U * 1024U)
 
 /* ---- the members before and after ---- */
 
@@ -49,7 +49,8 @@ static json_t *hosts_to_json(const Job *j, const json_t *plan, const json_t *mem
 /* ---- the whole ---- */
 
 json_t *job_view(const Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *unit = job_unit_name(j), *dir = job_dir(j, jobs_dir), *reason = NULL, *error = NULL;
+        _cleanup_free_ char *unit = job_unit_name(j), *dir = job_dir(j, jobs_dir), *reason = NULL, *error = NULL,
+                            *unreadable = NULL;
         _cleanup_json_ json_t *records = NULL, *plan = NULL, *more = NULL, *view = job_to_json(j);
         TxnState state;
         int r;
@@ -59,17 +60,34 @@ json_t *job_view(const Job *j, const char *jobs_dir) {
         (void) (txn_log_read(dir, &records, NULL, NULL) < 0); /* then there are no steps */
         r = job_log_state(j, jobs_dir, &state, &reason, &error);
         plan = read_job_plan(dir);
-        more = json_pack("{s:s, s:s?, s:o, s:O?, s:s?, s:o}", "unit", unit, "reason",
+        (void) (job_check_records(j, jobs_dir, &unreadable) < 0);
+        more = json_pack("{s:s, s:s*, s:s?, s:o, s:O?, s:s?, s:o}", "unit", unit, "unreadable", unreadable, "reason",
                          r < 0 ? error_text(error, r) : reason, "steps", job_steps(records), "backup",
                          txn_noted(records, "backup"), "cluster_id", json_get_string(plan, "cluster_id"), "hosts",
                          hosts_to_json(j, plan, txn_noted(records, "members")));
         return more && json_object_update(view, more) >= 0 ? TAKE_PTR(view) : NULL;
 }
 
-char *job_changes(const Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *path = format("%s/%s/" DHETCD_CHANGES_FILE, jobs_dir, j->id), *text = NULL;
+json_t *job_view_unreadable(const char *id, const char *parent, const char *why) {
+        _cleanup_free_ char *dir = format("%s/%s", parent, id), *text = text_limit(why, JOB_TEXT_MAX, true);
+        struct stat st = {};
+        json_int_t changed;
 
-        if (!path || j->state != JOB_SUCCEEDED || read_file(path, CHANGES_SIZE_MAX, false, &text, NULL) < 0)
+        if (!dir || !text)
+                return NULL;
+        (void) lstat(dir, &st);
+        changed = (json_int_t) st.st_mtim.tv_sec * (json_int_t) USEC_PER_SEC;
+        return json_pack("{ss s[] s{} sI sI ss so ss s[] s[] sn}", "job", id, "nodes", "options", "queued_usec",
+                         changed, "ended_usec", (json_int_t) 0, "state", "unreadable", "text",
+                         json_sprintf("%s. Its files are kept in %s", text, dir), "unreadable", text, "steps", "hosts",
+                         "backup");
+}
+
+char *job_changes(const Job *j, const char *jobs_dir) {
+        _cleanup_free_ char *path = format("%s/%s/" DHETCD_CHANGES_FILE, jobs_dir, j->id);
+        _cleanup_json_ json_t *changes = NULL;
+
+        if (j->state != JOB_SUCCEEDED || json_file_read(path, &changes, NULL) < 0)
                 return strdup("{}");
-        return TAKE_PTR(text);
+        return json_to_text(changes, JSON_COMPACT);
 }

@@ -12,3 +12,6 @@ json_t *job_view(const Job *j, const char *jobs_dir);
 
 /* What a job that has succeeded has changed of its hosts' files, as text; "{}" where nothing is known. Caller frees. */
 char *job_changes(const Job *j, const char *jobs_dir);
+
+/* Stands in for the view of a job whose record in PARENT/ID cannot be read: its state is "unreadable". NULL on OOM. */
+json_t *job_view_unreadable(const char *id, const char *parent, const char *why);

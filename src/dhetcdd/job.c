@@ -2,6 +2,7 @@
 
 #include "job.h"
 
+#include <fcntl.h>
 #include <systemd/sd-id128.h>
 
 #include "basic/error.h"
@@ -247,17 +248,32 @@ int job_remove_refused(const char *jobs_dir, const char *id) {
         return remove_tree(path);
 }
 
+/* Whether a file of that name is written before job.json, by job_save() or by a takeover. */
+static bool precedes_record(const char *name) {
+        return streq(name, "open") || streq(name, "plan.json") || streq(name, "trust.pem") || strstr(name, ".dhetcd-");
+}
+
 int job_remove_untaken(const char *jobs_dir, const char *id) {
-        _cleanup_free_ char *own = format("%s/%s/job.json", jobs_dir, id),
-                            *log = format("%s/%s/log.jsonl", jobs_dir, id);
+        _cleanup_free_ char *dir = format("%s/%s", jobs_dir, id);
+        _cleanup_strv_ char **names = NULL;
+        _cleanup_close_ int fd = -EBADF;
         int r;
 
-        if (!own || !log)
+        if (!dir)
                 return -ENOMEM;
-        if (path_exists(own) != 0 || path_exists(log) != 0)
-                return 0;
+        fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (fd < 0)
+                return -errno;
+        r = list_directory(fd, SIZE_MAX, &names);
+        if (r < 0)
+                return r;
+        STRV_FOREACH (name, names)
+                if (!precedes_record(*name))
+                        return 0;
         r = job_remove(jobs_dir, id);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+        return 1;
 }
 
 #if DHETCD_FAILPOINTS
@@ -276,6 +292,8 @@ int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) {
         _cleanup_json_ json_t *v = NULL;
         int r = json_file_read(path, &v, reterr);
 
+        if (r == -ENOENT)
+                return fail(reterr, r, "%s is missing", path);
         if (r < 0)
                 return r;
         r = job_from_json(v, &j, reterr);
@@ -285,6 +303,24 @@ int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) {
                 return fail(reterr, -EBADMSG, "%s is of job %s", path, j->id);
         *ret = TAKE_PTR(j);
         return 0;
+}
+
+int job_check_records(const Job *j, const char *jobs_dir, char **reterr) {
+        static const char *const names[] = { "plan.json", DHETCD_CHANGES_FILE, JOB_LOST_HOSTS_FILE };
+        _cleanup_free_ char *dir = job_dir(j, jobs_dir);
+        _cleanup_json_ json_t *records = NULL;
+
+        if (!dir)
+                return -ENOMEM;
+        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
+                _cleanup_free_ char *path = format("%s/%s", dir, names[i]);
+                _cleanup_json_ json_t *v = NULL;
+                int r = json_file_read(path, &v, reterr);
+
+                if (r < 0 && r != -ENOENT)
+                        return r;
+        }
+        return txn_log_read(dir, &records, NULL, reterr);
 }
 
 char *job_dir(const Job *j, const char *jobs_dir) {

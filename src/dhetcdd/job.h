@@ -50,6 +50,7 @@ typedef struct Job {
         bool retry;        /* … by the timer: for a short while only; in memory only, as these: */
         char *stuck_text;  /* with what it was stuck before it was asked */
         bool unsaved;      /* the disk did not take its newest state yet */
+        bool kept;         /* it is not pruned, since one of its records cannot be read */
         bool gathers;      /* others that ask for a node just now may join it */
         unsigned attempts; /* transient units that this daemon started for it */
 } Job;
@@ -78,6 +79,8 @@ int job_from_json(const json_t *v, Job **ret, char **reterr) _must_check_;
  * so that dhetcd-recover.service runs. */
 int job_save(const Job *j, const char *jobs_dir, char **reterr) _must_check_;
 int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) _must_check_;
+/* Checks that the job's log and the other records beside job.json can be read, where they exist. */
+int job_check_records(const Job *j, const char *jobs_dir, char **reterr) _must_check_;
 
 /* Remove what a crash leaves: the "open" marker of an ended job, and the files of a job that was never written and so
  * never begun. Return 1 if something was removed. */

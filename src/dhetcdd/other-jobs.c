@@ -2,8 +2,11 @@
 
 #include "other-jobs.h"
 
+#include "basic/error.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "disk/lock-file.h"
+#include "job-view.h"
 
 /* "dh1 (10.0.0.1)"; the address alone where the job's plan has no name for it. Caller frees. */
 static char *name_of_host(const char *address, const json_t *plan) {
@@ -12,15 +15,17 @@ static char *name_of_host(const char *address, const json_t *plan) {
         return name ? format("%s (%s)", name, address) : strdup(address);
 }
 
-json_t *other_job(const char *id) {
+static json_t *job_of_other_host(const char *id) {
         _cleanup_json_ json_t *plan = NULL, *outcome = NULL, *job = NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
-        _cleanup_free_ char *name = NULL;
+        _cleanup_free_ char *name = NULL, *why = NULL;
         const char *host;
         bool locked;
+        int r;
 
-        if (!job_id_is_valid(id))
-                return NULL;
+        r = host_records_check(id, &why);
+        if (r < 0)
+                return job_view_unreadable(id, DHETCD_HOST_DIR, error_text(why, r));
         plan = host_plan_read(id); /* a repair has sent none */
         outcome = host_outcome_read(id);
         locked = host_lock_read(&lock, NULL) > 0 && streq(lock.job, id);
@@ -38,6 +43,29 @@ json_t *other_job(const char *id) {
         return TAKE_PTR(job);
 }
 
+/* A job of this host whose record could not be loaded into the queue. */
+static json_t *unloaded_job(const char *id) {
+        _cleanup_(job_freep) Job *j = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = job_load(DHETCD_JOBS_DIR, id, &j, &why);
+        if (r < 0)
+                return job_view_unreadable(id, DHETCD_JOBS_DIR, error_text(why, r));
+        return job_view_unreadable(id, DHETCD_JOBS_DIR, "its record is not loaded yet; run: systemctl restart dhetcdd");
+}
+
+json_t *other_job(const char *id) {
+        _cleanup_free_ char *dir = NULL;
+
+        if (!job_id_is_valid(id))
+                return NULL;
+        dir = format("%s/%s", DHETCD_JOBS_DIR, id);
+        if (!dir)
+                return NULL;
+        return path_exists(dir) != 0 ? unloaded_job(id) : job_of_other_host(id);
+}
+
 static int insert_by_time(json_t *jobs, json_t *job) {
         size_t at = json_array_size(jobs);
 
@@ -47,16 +75,26 @@ static int insert_by_time(json_t *jobs, json_t *job) {
         return json_array_insert_new(jobs, at, job);
 }
 
-json_t *other_jobs(const JobQueue *own) {
-        _cleanup_(closedirp) DIR *dir = opendir(DHETCD_HOST_DIR);
-        _cleanup_json_ json_t *jobs = json_array();
+static int add_jobs_of(const char *path, const JobQueue *own, json_t *jobs) {
+        _cleanup_(closedirp) DIR *dir = opendir(path);
         struct dirent *entry;
 
         while (dir && (entry = readdir(dir))) {
-                json_t *job = job_queue_find(own, entry->d_name) ? NULL : other_job(entry->d_name);
+                json_t *job;
 
+                if (job_queue_find(own, entry->d_name) || json_find(jobs, "job", entry->d_name))
+                        continue;
+                job = other_job(entry->d_name);
                 if (job && insert_by_time(jobs, job) < 0)
-                        return NULL;
+                        return -ENOMEM;
         }
+        return 0;
+}
+
+json_t *other_jobs(const JobQueue *own) {
+        _cleanup_json_ json_t *jobs = json_array();
+
+        if (add_jobs_of(DHETCD_JOBS_DIR, own, jobs) < 0 || add_jobs_of(DHETCD_HOST_DIR, own, jobs) < 0)
+                return NULL;
         return TAKE_PTR(jobs);
 }

@@ -8,6 +8,7 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 
 #define ON_SIZE_MAX 256U
@@ -19,6 +20,10 @@ char *add_timer_name(const char *node) {
         return format(PREFIX "%s.timer", node);
 }
 
+char *add_timer_path(const char *dir, const char *node) {
+        return format("%s/" PREFIX "%s" SUFFIX "/50-schedule.conf", dir, node);
+}
+
 bool add_timer_takes(const char *on) {
         static const char taken[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 *-:,./~+_";
         size_t n = strlen(on);
@@ -27,9 +32,10 @@ bool add_timer_takes(const char *on) {
 }
 
 int add_timer_write(const char *dir, const char *node, const json_t *schedule, char **reterr) {
+        _cleanup_json_ json_t *stored = record_with_format(schedule);
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node),
-                            *path = format("%s/50-schedule.conf", folder),
-                            *record = json_to_text(schedule, JSON_COMPACT), *text = NULL;
+                            *path = format("%s/50-schedule.conf", folder), *record = json_to_text(stored, JSON_COMPACT),
+                            *text = NULL;
         int r;
 
         text = format("# Written by dhetcdd. To change it: dhetcd unschedule %s, then dhetcd schedule.\n"
@@ -53,20 +59,42 @@ int add_timer_remove(const char *dir, const char *node, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;
 }
 
-static json_t *read_schedule_file(const char *dir, const char *node) {
-        _cleanup_free_ char *path = format("%s/" PREFIX "%s" SUFFIX "/50-schedule.conf", dir, node), *text = NULL;
+static int parse_schedule_file(const char *path, const char *node, json_t **ret, char **reterr) {
+        _cleanup_free_ char *text = NULL;
         _cleanup_json_ json_t *v = NULL;
         const char *record;
+        int r;
 
-        if (!path || read_file(path, DROPIN_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
-                return NULL;
+        r = read_file(path, DROPIN_SIZE_MAX, /* follow= */ false, &text, NULL);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
         record = strstr(text, "\n# {");
         v = record ? json_loads(record + 3, JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, NULL) : NULL;
-        if (streq(json_string_value(json_array_get(json_object_get(v, "nodes"), 0)), node) &&
-            json_get_string(v, "on") && json_get_string(v, "until") && json_is_object(json_object_get(v, "options")))
-                return TAKE_PTR(v);
-        return json_pack("{s[s] s{} ss ss sI}", "nodes", node, "options", "on", "(damaged)", "until", "", "uid",
-                         (json_int_t) 0);
+        r = record_take_format(v, path, reterr);
+        if (r < 0)
+                return r;
+        if (!streq(json_string_value(json_array_get(json_object_get(v, "nodes"), 0)), node) ||
+            !json_get_string(v, "on") || !json_get_string(v, "until") || !json_is_object(json_object_get(v, "options")))
+                return fail(reterr, -EBADMSG, "%s is damaged; run \"dhetcd unschedule %s\" and schedule it again", path,
+                            node);
+        *ret = TAKE_PTR(v);
+        return 0;
+}
+
+/* Returns NULL where the folder has only the operator's own drop-ins, and on OOM. */
+static json_t *read_schedule_file(const char *dir, const char *node) {
+        _cleanup_free_ char *path = add_timer_path(dir, node), *why = NULL;
+        json_t *v = NULL;
+        int r;
+
+        if (!path)
+                return NULL;
+        r = parse_schedule_file(path, node, &v, &why);
+        if (r >= 0 || r == -ENOENT)
+                return v;
+        return json_pack("{s[s] s{} ss ss sI ss}", "nodes", node, "options", "on",
+                         r == -EPROTONOSUPPORT ? "(newer format)" : "(damaged)", "until", "", "uid", (json_int_t) 0,
+                         "unreadable", error_text(why, r));
 }
 
 json_t *add_timers_read(const char *dir) {

@@ -54,3 +54,17 @@ json_t *host_outcome_read(const char *job) {
                 return NULL;
         return json_get_string(v, "outcome") ? TAKE_PTR(v) : json_object();
 }
+
+int host_records_check(const char *job, char **reterr) {
+        static const char *const names[] = { "plan.json", "outcome.json" };
+
+        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
+                _cleanup_free_ char *path = format("%s/%s/%s", DHETCD_HOST_DIR, job, names[i]);
+                _cleanup_json_ json_t *v = NULL;
+                int r = json_file_read(path, &v, reterr);
+
+                if (r < 0 && r != -ENOENT)
+                        return r;
+        }
+        return 0;
+}

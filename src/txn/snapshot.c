@@ -8,6 +8,7 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 #include "snapshot-internal.h"
 
@@ -18,6 +19,7 @@
 
 static int read_info(const char *path, json_t **ret, char **reterr) {
         _cleanup_free_ char *info = format("%s/" INFO, path), *text = NULL;
+        _cleanup_json_ json_t *v = NULL;
         json_t *roots, *contents;
         const char *digest;
         json_int_t sequence;
@@ -26,14 +28,16 @@ static int read_info(const char *path, json_t **ret, char **reterr) {
         if (r < 0)
                 return r == -ENOENT ? fail(reterr, r, "there is no snapshot %s", path)
                                     : fail(reterr, r, "%s cannot be read: %s", info ?: path, strerror(-r));
-        *ret = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        if (json_unpack(*ret, "{ss so so sI}", "digest", &digest, "roots", &roots, "contents", &contents, "sequence",
-                        &sequence) >= 0 &&
-            strlen(digest) == DIGEST_HEX_SIZE - 1 && json_is_array(roots) && json_is_array(contents))
-                return 0;
-        json_decref(*ret);
-        *ret = NULL;
-        return fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", info);
+        v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+        r = record_take_format(v, info, reterr);
+        if (r < 0)
+                return r;
+        if (json_unpack(v, "{ss so so sI}", "digest", &digest, "roots", &roots, "contents", &contents, "sequence",
+                        &sequence) < 0 ||
+            strlen(digest) != DIGEST_HEX_SIZE - 1 || !json_is_array(roots) || !json_is_array(contents))
+                return fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", info);
+        *ret = TAKE_PTR(v);
+        return 0;
 }
 
 static int write_info(const char *path, const Tree *t, char *const *roots, const char *note, uint64_t sequence,
@@ -51,8 +55,8 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
         }
         if (r < 0)
                 return r;
-        info = json_pack("{ss ss? sI sO sO}", "digest", ret_digest, "note", note, "sequence", (json_int_t) sequence,
-                         "roots", list, "contents", contents);
+        info = json_pack("{si ss ss? sI sO sO}", "format", RECORD_FORMAT, "digest", ret_digest, "note", note,
+                         "sequence", (json_int_t) sequence, "roots", list, "contents", contents);
         text = info ? json_to_text(info, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
         if (!text || !file)
                 return -ENOMEM;

@@ -11,6 +11,7 @@
 #include "basic/error.h"
 #include "basic/files/digest.h"
 #include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 
 #define SUM_DIGITS 16U
@@ -144,6 +145,9 @@ static int parse_log(const char *path, const char *text, size_t size, json_t **r
                 }
                 if (json_array_append_new(records, record) < 0)
                         return -ENOMEM;
+                r = record_take_format(record, path, reterr);
+                if (r < 0)
+                        return r;
                 memcpy(sum, next, sizeof(sum));
                 good += (size_t) (end - line) + 1;
         }
@@ -285,7 +289,10 @@ static int format_body(const TxnLog *l, const char *type, json_t *fields, json_t
                            (json_int_t) now_real());
         if (!record || (fields && json_object_update_missing(record, fields) < 0) || cut_texts(record) < 0)
                 return -ENOMEM;
+        if (l->size == 0 && json_object_set_new(record, "format", json_integer(RECORD_FORMAT)) < 0)
+                return -ENOMEM;
         body = json_to_text(record, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_PRESERVE_ORDER);
+        (void) json_object_del(record, "format");
         if (!body)
                 return -ENOMEM;
 

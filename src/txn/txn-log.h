@@ -5,7 +5,8 @@
  * returns. Every record has "seq" (from 1, no gaps), "time" (CLOCK_REALTIME, microseconds), "type", and, last, "sum":
  * the first 16 hexadecimal digits of the SHA-256 over the previous record's sum and this record's bytes, so that a
  * record that is missing, doubled or changed is noticed. A damaged *last* record is what a crash leaves and is cut off
- * when the log is opened for writing; damage before that is refused with -EBADMSG and what to do. */
+ * when the log is opened for writing; damage before that is refused with -EBADMSG and what to do. The first
+ * record has the "format" (json-file.h); a log with a record of a newer format is refused with -EPROTONOSUPPORT. */
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -19,6 +19,14 @@ void txn_adopt_progress(Txn *t) {
         t->progress[t->at] = STEP_BEGUN;
 }
 
+/* Steps run in order. One that has no record, although a later one has, was not in the plan of the release that wrote
+ * the log: it is not made up for, out of its place. */
+static void skip_newer_steps(Txn *t) {
+        for (size_t i = 0; i < t->at; i++)
+                if (t->progress[i] == STEP_UNTOUCHED)
+                        t->progress[i] = STEP_SKIPPED;
+}
+
 static void load_progress(Txn *t) {
         static const struct {
                 const char *type;
@@ -66,6 +74,7 @@ int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *o
         if (r < 0)
                 return r;
         load_progress(t);
+        skip_newer_steps(t);
 
         *ret = TAKE_PTR(t);
         return 0;

@@ -83,7 +83,7 @@ static json_t *read_log(const char *text, size_t size, bool *ret_torn) {
         (void) fuzz_file("log.jsonl", text, size);
         r = txn_log_read(fuzz_dir(), &records, ret_torn, &why);
         MUST_EXPLAIN(r, why);
-        MUST(r >= 0 || r == -EBADMSG);
+        MUST(r >= 0 || r == -EBADMSG || r == -EPROTONOSUPPORT);
         return records;
 }
 

@@ -37,6 +37,7 @@ else
     'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',
       '../../src/cli/report/report-svg.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
+    'record-format' : [[], [txn, disk]],
     'rescue-snapshot' : [[], jobs],
     'schedule' : [[], disk],
     'snapshot' : [['snapshot-fixture.c'], txn],

@@ -339,7 +339,7 @@ static void test_unmark(void **state) {
 static void test_remove_untaken(void **state) {
         _cleanup_(job_freep) Job *j = make(NULL, JOB_QUEUED, 1);
         _cleanup_free_ char *own = format("%s/%s", dir, j->id), *record = format("%s/job.json", own);
-        _cleanup_free_ char *log = format("%s/log.jsonl", own);
+        _cleanup_free_ char *log = format("%s/log.jsonl", own), *backup = format("%s/etcd.snapshot", own);
 
         assert_int_equal(job_save(j, dir, NULL), 0);
         assert_int_equal(job_remove_untaken(dir, j->id), 0);
@@ -350,7 +350,10 @@ static void test_remove_untaken(void **state) {
         assert_int_equal(job_remove_untaken(dir, j->id), 0); /* it was begun: somebody must look at it */
         assert_int_equal(path_exists(log), 1);
 
-        assert_int_equal(unlink(log), 0);
+        assert_int_equal(rename(log, backup), 0); /* as any file that is not known to precede the record */
+        assert_int_equal(job_remove_untaken(dir, j->id), 0);
+
+        assert_int_equal(unlink(backup), 0);
         assert_int_equal(job_remove_untaken(dir, j->id), 1); /* with its mark */
         assert_int_equal(path_exists(own), 0);
 }

@@ -242,6 +242,50 @@ static void test_ends(void **state) {
         assert_int_equal(drive(true, 0), TXN_ROLLED_BACK);
 }
 
+/* An earlier release, whose plan lacks the step `newer_step`. */
+static unsigned newer_step;
+
+static int run_earlier_plan(void) {
+        _cleanup_(txn_freep) Txn *t = NULL;
+        const Step *steps[STEPS];
+        size_t n = 0;
+
+        for (unsigned i = 0; i < STEPS; i++)
+                if (i != newer_step)
+                        steps[n++] = plan[i];
+        assert_int_equal(txn_new(dir, steps, n, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
+        return txn_run(t, NULL);
+}
+
+static void test_log_of_a_shorter_plan(void **state) {
+        for (newer_step = 1; newer_step < STEPS; newer_step++)
+                for (unsigned step = 1; step < STEPS; step++) {
+                        if (newer_step == COMMIT || step == newer_step)
+                                continue;
+                        new_world();
+                        assert_true(killed_at(step, AFTER_APPLY, run_earlier_plan));
+                        assert_int_equal(recover(), step >= COMMIT ? TXN_SUCCEEDED : TXN_ROLLED_BACK);
+                        assert_int_equal(w->applied[newer_step], step >= COMMIT && newer_step > step);
+                        if (step < COMMIT)
+                                assert_int_equal(bits(), 0);
+                }
+}
+
+/* The newer step lies behind the point of no return, and before a step that the earlier release has begun. */
+static void test_newer_step_is_not_made_up_for(void **state) {
+        _cleanup_(txn_freep) Txn *t = NULL;
+        Step newer = *plan[1];
+        const Step *steps[] = { plan[0], plan[1], plan[2], plan[COMMIT], &newer, plan[4] };
+
+        newer.name = "newer";
+        new_world();
+        assert_true(killed_at(4, AFTER_APPLY, run));
+        assert_int_equal(txn_new(dir, steps, ELEMENTSOF(steps), &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
+        assert_false(txn_was_begun(t, &newer));
+        assert_int_equal(txn_recover(t, NULL), TXN_SUCCEEDED);
+        assert_int_equal(records_of("newer"), 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_commits),
@@ -258,6 +302,8 @@ int main(void) {
                 cmocka_unit_test(test_adopts_reverted),
                 cmocka_unit_test(test_adopts_what_is_back),
                 cmocka_unit_test(test_ends),
+                cmocka_unit_test(test_log_of_a_shorter_plan),
+                cmocka_unit_test(test_newer_step_is_not_made_up_for),
         };
 
         return cmocka_run_group_tests(tests, setup, teardown);

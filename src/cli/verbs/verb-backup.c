@@ -26,6 +26,11 @@ static int read_snapshot(sd_bus *bus, const char *id, json_t *list) {
         if (k != EXIT_DONE)
                 return k;
         snapshot = json_object_get(job, "backup");
+        if (!json_is_object(snapshot) && json_get_string(job, "unreadable")) {
+                fprintf(stderr, "dhetcd: Whether job %s has a backup is unknown: ", id);
+                print_clean(stderr, json_get_string(job, "unreadable"));
+                fputc('\n', stderr);
+        }
         if (!json_is_object(snapshot))
                 return EXIT_DONE;
         return json_object_set(snapshot, "job", json_object_get(job, "job")) < 0 ||

@@ -44,7 +44,7 @@ static int forget_old(HostService *h, char *const *old, char **reterr) {
         STRV_FOREACH (job, old) {
                 _cleanup_free_ char *dir = host_job_dir(*job);
 
-                if (in_use(h, *job))
+                if (in_use(h, *job) || host_records_check(*job, NULL) < 0) /* "dhetcd list" reports the latter */
                         continue;
                 r = dir ? rename_durable(dir, FORGOTTEN) : -ENOMEM;
                 if (r >= 0)

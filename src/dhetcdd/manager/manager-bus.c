@@ -87,6 +87,9 @@ static int read_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error
         if (*ret)
                 return 0;
         other = other_job(id);
+        if (json_get_string(other, "unreadable"))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s cannot be read: %s", id,
+                                         json_get_string(other, "text"));
         if (other)
                 return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "This is %s", json_get_string(other, "text"));
         return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "There is no job '%s'; see \"dhetcd list\"",

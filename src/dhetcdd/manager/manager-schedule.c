@@ -144,7 +144,7 @@ void manager_end_schedules(const Manager *m, char *const *added) {
 
                 STRV_FOREACH (node, added)
                         left -= json_has_string(nodes, *node);
-                if (left == 0)
+                if (left == 0 && !json_get_string(schedule, "unreadable"))
                         (void) (set_timer(m, NULL, json_string_value(json_array_get(nodes, 0)), NULL) < 0);
         }
 }
@@ -204,7 +204,8 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
         until = json_get_string(schedule, "until");
         options = json_object_get(schedule, "options");
         if (!add_timer_takes(json_get_string(schedule, "on")))
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "The schedule of %s cannot be read", nodes[0]);
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "The schedule of %s cannot be read: %s", nodes[0],
+                                         json_get_string(schedule, "unreadable") ?: "its date is invalid");
         r = json_is_false(json_object_get(options, "wait")) ? manager_refuse_while_busy(m, "", error) : 0;
         if (r < 0)
                 return r;

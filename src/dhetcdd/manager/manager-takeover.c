@@ -103,15 +103,14 @@ static int write_log(const char *dir, const char *from) {
 
 /* job.json comes last: what a crash leaves before it is no job, and goes with the next try. */
 static int write_adopted_job(const Manager *m, const Job *j, const Takeover *t, char **reterr) {
-        _cleanup_free_ char *dir = job_dir(j, m->jobs_dir), *plan = NULL;
+        _cleanup_free_ char *dir = job_dir(j, m->jobs_dir), *plan = format("%s/%s/plan.json", m->jobs_dir, j->id);
         int r;
 
-        plan = json_to_text(json_object_get(t->plan, "plan"), JSON_INDENT(2) | JSON_PRESERVE_ORDER);
         r = dir && plan ? remove_tree(dir) : -ENOMEM;
         if (r >= 0)
                 r = mkdir_durable(dir, 0700);
         if (r >= 0)
-                r = write_text(dir, "plan.json", plan);
+                r = json_file_write(plan, json_object_get(t->plan, "plan"), NULL);
         if (r >= 0)
                 r = write_text(dir, "trust.pem", json_get_string(t->plan, "authorities"));
         if (r >= 0)
@@ -120,12 +119,27 @@ static int write_adopted_job(const Manager *m, const Job *j, const Takeover *t, 
                      : job_save(j, m->jobs_dir, reterr);
 }
 
+/* A takeover replaces the job's folder, so a record there that is not in the queue would be lost. */
+static int check_no_record(const Manager *m, const char *id, char **reterr) {
+        _cleanup_free_ char *path = format("%s/%s/job.json", m->jobs_dir, id);
+
+        if (!path)
+                return -ENOMEM;
+        if (job_id_is_valid(id) && path_exists(path) != 0)
+                return fail(reterr, -EINVAL,
+                            "This host has a record of job %s that it cannot work on; see: dhetcd show %s", id, id);
+        return 0;
+}
+
 static int begin_takeover(Manager *m, const char *id, char **reterr) {
         _cleanup_(takeover_done) Takeover t = {};
         Job *known = job_queue_find(&m->queue, id);
         _cleanup_(job_freep) Job *j = NULL;
         int r;
 
+        r = known ? 0 : check_no_record(m, id, reterr);
+        if (r < 0)
+                return r;
         r = load_takeover(id, &t, reterr);
         if (r >= 0)
                 r = make_job(id, &t, &j, reterr);

@@ -17,6 +17,8 @@
         "It is tried again every 5 minutes by dhetcd-recover.timer; when the cause is fixed, \"dhetcd recover %s\" "   \
         "does it now"
 
+#define PRUNED_AT_ONCE 16U /* jobs; then calls are answered, and the watchdog is fed */
+
 static void dispatch(Manager *m);
 
 static void revert_ended(Manager *m, Job *j, TxnState state, const char *reason) {
@@ -149,9 +151,21 @@ static void prune(Manager *m) {
 
         if (config_load(NULL, &config, NULL, NULL) < 0)
                 return; /* the next order is refused for it, with its text */
-        while ((j = job_queue_prunable(&m->queue, config, now_real()))) {
-                int r = job_remove(m->jobs_dir, j->id);
+        for (unsigned n = 0; (j = job_queue_prunable(&m->queue, config, now_real())); n++) {
+                _cleanup_free_ char *why = NULL;
+                int r;
 
+                if (n >= PRUNED_AT_ONCE)
+                        return manager_kick(m);
+                r = job_check_records(j, m->jobs_dir, &why);
+                if (r < 0) {
+                        log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
+                                  "Job %s is not pruned, since one of its records cannot be read: %s", j->id,
+                                  error_text(why, r));
+                        j->kept = true;
+                        continue;
+                }
+                r = job_remove(m->jobs_dir, j->id);
                 if (r < 0)
                         log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
                                   "The records of job %s could not be removed: %s", j->id, strerror(-r));
@@ -209,7 +223,7 @@ static int load_job(Manager *m, const char *id) {
                 return r;
         if (r < 0) {
                 log_event(EVENT_WARNING, LOG_ERR, &(EventContext){ .job = id, .error = r },
-                          "Job %s is not known any more: %s", id, error_text(error, r));
+                          "Job %s cannot be read, and its records are kept: %s", id, error_text(error, r));
                 return 0;
         }
         (void) (job_unmark(j, m->jobs_dir) < 0);
