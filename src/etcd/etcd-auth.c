@@ -6,6 +6,8 @@
 
 #include "etcd-internal.h"
 
+#include <assert.h>
+
 #include "basic/error.h"
 #include "basic/failpoint.h"
 #include "basic/string-util.h"
@@ -116,6 +118,12 @@ static int login(EtcdClient *c, const char *endpoint, uint64_t deadline, char **
                         return fail(reterr, r, "%s", error_text(why, r));
         }
         return first;
+}
+
+int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+        assert(c->user);
+
+        return authenticate(c, endpoint, deadline_after(timeout), reterr);
 }
 
 int etcd_request(EtcdClient *c, const EtcdRequest *q, char **reterr) {

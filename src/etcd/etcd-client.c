@@ -26,6 +26,8 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr)
 
         if ((options->user && !options->password) || !options->cert_file != !options->key_file)
                 return fail(reterr, -EINVAL, "etcd: a user needs a password, and a client certificate its key");
+        if (options->user && options->unverified)
+                return fail(reterr, -EINVAL, "etcd: a password is sent only to a server that is verified");
         if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
                 return fail(reterr, -ENOMEM, "etcd: libcurl cannot be initialised");
 
@@ -35,9 +37,10 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr)
                 return -ENOMEM;
         }
         c->cancel_fd = options->cancel_fd;
+        c->unverified = options->unverified;
         if (copy_option(options->user, &c->user) < 0 || copy_option(options->password, &c->password) < 0 ||
             copy_option(options->ca_file, &c->ca_file) < 0 || copy_option(options->cert_file, &c->cert_file) < 0 ||
-            copy_option(options->key_file, &c->key_file) < 0)
+            copy_option(options->key_file, &c->key_file) < 0 || copy_option(options->server_name, &c->server_name) < 0)
                 return -ENOMEM;
 
         *ret = TAKE_PTR(c);
@@ -68,6 +71,7 @@ EtcdClient *etcd_client_free(EtcdClient *c) {
         free(c->ca_file);
         free(c->cert_file);
         free(c->key_file);
+        free(c->server_name);
         strv_free(c->voters);
         free(c);
         return NULL;
@@ -94,7 +98,7 @@ int etcd_client_set_voters(EtcdClient *c, char *const *endpoints) {
 }
 
 int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char **reterr) {
-        const GrpcTls tls = { c->ca_file, c->cert_file, c->key_file };
+        const GrpcTls tls = { c->ca_file, c->cert_file, c->key_file, c->server_name, c->unverified };
         char host[HOST_MAX];
         uint16_t port;
         int r;

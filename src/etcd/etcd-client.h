@@ -30,6 +30,8 @@ typedef struct EtcdOptions {
         const char *ca_file;              /* PEM bundle */
         const char *cert_file, *key_file; /* NULL: no client certificate */
         int cancel_fd;                    /* readable = end the call; -1: none */
+        const char *server_name; /* for which every server's certificate must be valid; NULL: the endpoint's host */
+        bool unverified;         /* any server's certificate is accepted; not allowed with a login */
 } EtcdOptions;
 
 int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr) _must_check_;
@@ -134,10 +136,21 @@ int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **
 int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t revision, uint64_t timeout,
                  char **reterr) _must_check_;
 
-/* quota-backend-bytes as it counts there (0: none), and the size of the database that is compared with it. */
-int etcd_quota(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_t *ret_quota, uint64_t *ret_size,
-               char **reterr) _must_check_;
+typedef struct EtcdMetrics {
+        uint64_t quota, size;      /* quota-backend-bytes (0: none), and the size that is compared with it */
+        uint64_t active_peers[64]; /* the members that this one is connected to */
+        size_t n_active_peers;
+} EtcdMetrics;
+/* Reads ENDPOINT/metrics. -EPROTO or -ENODATA where the member serves its metrics elsewhere. */
+int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, char **reterr) _must_check_;
 /* Reads "etcd_server_has_leader" from ENDPOINT/metrics, which needs neither token nor quorum: 1, 0, -ENODATA. */
 int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
 /* Reads "etcd_server_is_learner" from ENDPOINT/metrics: 1, 0, -ENODATA where it is not there (before 3.4). */
 int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
+
+/* Logs in at this endpoint, anew. Returns 0 also where authentication is off. */
+int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
+
+/* Asks a peer URL for its version with a request of several full-sized packets. Returns 0 if the member answers, which
+ * shows that the path carries such packets and that each side accepts the other's certificate. */
+int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, char **reterr) _must_check_;

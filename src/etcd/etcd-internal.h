@@ -19,7 +19,8 @@ typedef struct EtcdRoute {
 
 struct EtcdClient {
         char *user, *password;
-        char *ca_file, *cert_file, *key_file;
+        char *ca_file, *cert_file, *key_file, *server_name;
+        bool unverified;
         int cancel_fd;
 
         char **voters;

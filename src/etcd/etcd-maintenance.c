@@ -375,20 +375,42 @@ int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout
         return read_flag(c, endpoint, "etcd_server_has_leader", timeout, reterr);
 }
 
-int etcd_quota(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_t *ret_quota, uint64_t *ret_size,
-               char **reterr) {
+/* The lines are etcd_network_active_peers{Local="ID",Remote="ID"} 0 or 1. */
+static void find_active_peers(const char *text, EtcdMetrics *metrics) {
+        static const char name[] = "\netcd_network_active_peers{";
+
+        for (const char *line = strstr(text, name); line; line = strstr(line + 1, name)) {
+                char remote[17], active[2];
+
+                if (sscanf(line + strlen(name), "Local=\"%*16[0-9a-f]\",Remote=\"%16[0-9a-f]\"} %1[1-9]", remote,
+                           active) == 2 &&
+                    metrics->n_active_peers < ELEMENTSOF(metrics->active_peers))
+                        metrics->active_peers[metrics->n_active_peers++] = strtoull(remote, NULL, 16);
+        }
+}
+
+static uint64_t bytes_of(double value) {
+        return value > 0 && value < (double) INT64_MAX ? (uint64_t) value : 0;
+}
+
+int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, char **reterr) {
         _cleanup_free_ char *text = NULL;
         double quota, size;
         int r;
 
         r = read_metrics(c, endpoint, timeout, &text, reterr);
-        if (r >= 0)
-                r = find_metric(text, endpoint, "etcd_server_quota_backend_bytes", &quota, reterr);
-        if (r >= 0)
-                r = find_metric(text, endpoint, "etcd_mvcc_db_total_size_in_bytes", &size, reterr);
         if (r < 0)
                 return r;
-        *ret_quota = quota > 0 ? (uint64_t) quota : 0;
-        *ret_size = size > 0 ? (uint64_t) size : 0;
+
+        r = find_metric(text, endpoint, "etcd_server_quota_backend_bytes", &quota, reterr);
+        if (r < 0)
+                return r;
+
+        r = find_metric(text, endpoint, "etcd_mvcc_db_total_size_in_bytes", &size, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = (EtcdMetrics){ .quota = bytes_of(quota), .size = bytes_of(size) };
+        find_active_peers(text, ret);
         return 0;
 }

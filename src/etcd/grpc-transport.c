@@ -22,7 +22,9 @@
 struct GrpcChannel {
         char *endpoint;
         GrpcTls tls;
-        CURLM *multi; /* owns the connection; NULL: not connected */
+        char *base;                    /* of its URLs: the endpoint, with the server's name where that is given */
+        struct curl_slist *connect_to; /* the endpoint's host, in that case */
+        CURLM *multi;                  /* owns the connection; NULL: not connected */
         CURL *easy;
         char error[CURL_ERROR_SIZE];
 };
@@ -33,18 +35,44 @@ uint64_t deadline_after(uint64_t usec) {
         return usec > UINT64_MAX - now ? UINT64_MAX : now + usec;
 }
 
+/* libcurl verifies the name in the URL, so the URL gets the server's name, and the connection is redirected. */
+static int set_server_name(GrpcChannel *ch) {
+        _cleanup_free_ char *redirect = NULL;
+        char host[HOST_MAX];
+        uint16_t port;
+        int r;
+
+        r = host_from_url(ch->endpoint, host, &port);
+        if (r < 0)
+                return r;
+
+        ch->base = address_url(ch->tls.server_name, port);
+        redirect = format("::%s", ch->endpoint + strlen("https://"));
+        if (!ch->base || !redirect)
+                return -ENOMEM;
+
+        ch->connect_to = curl_slist_append(NULL, redirect);
+        return ch->connect_to ? 0 : -ENOMEM;
+}
+
 int grpc_channel_new(const char *endpoint, const GrpcTls *tls, GrpcChannel **ret) {
-        GrpcChannel *ch = calloc(1, sizeof(*ch));
+        _cleanup_(grpc_channel_freep) GrpcChannel *ch = calloc(1, sizeof(*ch));
+        int r;
 
         if (!ch)
                 return -ENOMEM;
         ch->tls = *tls;
         ch->endpoint = strdup(endpoint);
-        if (!ch->endpoint) {
-                grpc_channel_free(ch);
+        if (!ch->endpoint)
                 return -ENOMEM;
+
+        if (tls->server_name) {
+                r = set_server_name(ch);
+                if (r < 0)
+                        return r;
         }
-        *ret = ch;
+
+        *ret = TAKE_PTR(ch);
         return 0;
 }
 
@@ -52,6 +80,8 @@ GrpcChannel *grpc_channel_free(GrpcChannel *ch) {
         if (!ch)
                 return NULL;
         grpc_channel_disconnect(ch);
+        curl_slist_free_all(ch->connect_to);
+        free(ch->base);
         free(ch->endpoint);
         free(ch);
         return NULL;
@@ -141,8 +171,9 @@ static CURLcode set_channel(GrpcChannel *ch, const Transfer *t) {
         SET(ch->easy, CURLOPT_BUFFERSIZE, READ_BUFFER);
         SET(ch->easy, CURLOPT_USERAGENT, "dhetcd/" DHETCD_VERSION);
 
-        SET(ch->easy, CURLOPT_SSL_VERIFYPEER, 1L);
-        SET(ch->easy, CURLOPT_SSL_VERIFYHOST, 2L);
+        SET(ch->easy, CURLOPT_SSL_VERIFYPEER, ch->tls.unverified ? 0L : 1L);
+        SET(ch->easy, CURLOPT_SSL_VERIFYHOST, ch->tls.unverified ? 0L : 2L);
+        SET(ch->easy, CURLOPT_CONNECT_TO, ch->connect_to);
         SET(ch->easy, CURLOPT_SSLVERSION,
             (long) CURL_SSLVERSION_TLSv1_2 | (t->tls12 ? (long) CURL_SSLVERSION_MAX_TLSv1_2 : 0L));
         SET(ch->easy, CURLOPT_SSL_SESSIONID_CACHE, 0L); /* a resumed session would not show a new certificate */
@@ -174,7 +205,7 @@ static CURLcode set_transfer(GrpcChannel *ch, Transfer *t, const char *url) {
 }
 
 static int prepare(GrpcChannel *ch, Transfer *t, char **reterr) {
-        _cleanup_free_ char *url = format("%s%s%s", ch->endpoint, *t->path == '/' ? "" : "/", t->path);
+        _cleanup_free_ char *url = format("%s%s%s", ch->base ?: ch->endpoint, *t->path == '/' ? "" : "/", t->path);
         bool is_new = !ch->easy;
         CURLcode code = CURLE_OK;
 

@@ -19,6 +19,8 @@ typedef struct GrpcChannel GrpcChannel;
 typedef struct GrpcTls {
         const char *ca_file;              /* NULL: the system's */
         const char *cert_file, *key_file; /* NULL: none */
+        const char *server_name;          /* for which every server's certificate must be valid; NULL: its own */
+        bool unverified;                  /* any server's certificate is accepted */
 } GrpcTls;
 
 /* All strings in `tls` are borrowed and must outlive the channel. */

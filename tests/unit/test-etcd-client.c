@@ -536,8 +536,8 @@ static void test_known_key(EtcdClient *root) {
         compacted = format("%" PRId64, revision + 1);
         CONTROL("--user", "root:" PASSWORD, "compact", compacted);
         CHECK_CALL(etcd_has_key(root, first.endpoint, key, revision, PATIENCE, &why), 1);
-        CHECK_CALL(etcd_quota(root, first.endpoint, PATIENCE, &quota, &size, &why), 0);
-        CHECK(quota == 64 * MEBIBYTE && size > 0 && size < quota);
+        CHECK_CALL(etcd_metrics(root, first.endpoint, PATIENCE, &metrics, &why), 0);
+        CHECK(metrics.quota == 64 * MEBIBYTE && metrics.size > 0 && metrics.size < metrics.quota);
 }
 
 static void test_full_database(EtcdClient *root) {

@@ -52,8 +52,9 @@ int data_check(Work *w, char **reterr) {
 int data_check_quota(Work *w, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_free_ char *why = NULL;
-                uint64_t quota, size;
-                int r = etcd_quota(w->etcd, h->client_url, ETCD_TIMEOUT, &quota, &size, &why);
+                EtcdMetrics metrics = {};
+                int r = etcd_metrics(w->etcd, h->client_url, ETCD_TIMEOUT, &metrics, &why);
+                uint64_t quota = metrics.quota, size = metrics.size;
 
                 if (r == -EPROTO || r == -ENODATA) /* it has its metrics elsewhere; an alarm will show it */
                         continue;
