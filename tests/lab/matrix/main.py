@@ -12,11 +12,12 @@ from dhlab import CannotRun, paths
 
 from . import interrupts, kinds, labs, results
 from .cases import BROKEN, Case
-from .table import Table
+from .table import GOOD, Table
 
 NEW_CA_SHARE = 0.15  # of the seeded cases: each member trusts both CAs, so these take longer
 OTHERS = 1  # of the seeded cases is of a rescue, a stuck job or a repair, which take longer, and a lab of their own
 INTERRUPTS = 4  # of a batch of the seeded ones inject their fault at a random time
+CASES = 24  # are drawn where no number is given
 BATCH = 24  # cases are sorted by the lab they need within so many; with --all within one turn of all points
 
 
@@ -29,9 +30,9 @@ def arguments():
     what.add_argument("--random", type=int, default=0, metavar="N", help="N interrupts at random times instead")
     what.add_argument("--list", action="store_true", help="only print the cases")
     what.add_argument("--table", nargs="+", metavar="FILE", help="only print the table of what was recorded")
-    parser.add_argument("--seed", type=int, help="of a random choice of cases; default: from the present commit")
-    parser.add_argument("--minutes", type=float, help="begin no case that may end later; default 7 where cases "
-                        "are chosen")
+    parser.add_argument("--seed", type=int, help="of a random choice of cases; default: what tests/seed prints")
+    parser.add_argument("--cases", type=int, metavar="N", help=f"so many are drawn ({CASES})")
+    parser.add_argument("--minutes", type=float, help="begin no case that may end later")
     parser.add_argument("--fault", action="append", choices=kinds.FAULTS, help="only these")
     parser.add_argument("--faults", type=int, metavar="N", help="only so many at each point")
     parser.add_argument("--jobs", type=int, default=1, help="so many labs side by side: NAME-1, NAME-2, …")
@@ -40,7 +41,12 @@ def arguments():
     parser.add_argument("--phase", action="append", help="only points that begin with this")
     parser.add_argument("--name", default="matrix", help="of the lab")
     parser.add_argument("--shape", choices=kinds.SHAPES, help="of the lab for all cases; default: as each needs it")
-    return parser.parse_args()
+    args = parser.parse_args()
+    if args.cases is not None and (args.cases < 1 or args.all or args.case or args.random):
+        parser.error("--cases needs 1 or more, and does not go with --all, --case or --random")
+    if not (args.cases or args.all or args.case or args.random or args.list or args.minutes):
+        args.cases = CASES
+    return args
 
 
 def git(*argv):
@@ -49,7 +55,7 @@ def git(*argv):
 
 
 def seed_of_commit():
-    return int(git("rev-parse", "HEAD")[:8] or "1", 16)
+    return int(subprocess.check_output([paths.TREE / "tests/seed"], timeout=60))
 
 
 def all_cases(declared, args, rng, other):
@@ -60,9 +66,10 @@ def all_cases(declared, args, rng, other):
         rng.shuffle(chosen)
         rng.shuffle(order)
         chosen = chosen if args.phase else with_few_others(chosen, other)
+    offset = 0 if args.all else rng.randrange(1000)  # so that a draw can have each fault on each host
     for turn in range(args.faults or len(order)):
         for point in chosen:
-            i = declared.index(point)  # the same cases, whichever phases are chosen
+            i = declared.index(point) + offset  # the same cases, whichever phases are chosen
             possible = [f for f in order if f in kinds.of(point)[0].faults]
             if turn < len(possible):
                 todo.append((point, kinds.where(point, possible[(i + turn) % len(possible)], i + turn)))
@@ -95,6 +102,9 @@ def choose(declared, args, rng, other, first):
     found = [named(c, declared) for c in args.case] or all_cases(declared, args, rng, other)
     todo = [Case(shape_of(point, args, rng), point, fault) for point, fault in found]
     mixed = not (args.all or args.case or args.phase or args.fault or args.shape)
+    if args.cases:
+        timed = interrupts.chosen(rng, args.cases * INTERRUPTS // BATCH, "same") if mixed else []
+        return sorted(todo[:args.cases - len(timed)] + timed, key=lambda item: [first, *kinds.SHAPES].index(item.shape))
     size = BATCH - INTERRUPTS if mixed else len({case.point for case in todo}) * (args.faults or 1) if args.all else BATCH
     order, result = [first, *kinds.SHAPES], []
     for at in range(0, len(todo), size):
@@ -119,20 +129,19 @@ def named(case, declared):
 
 
 def run_all(site, table, record, todo, end):
-    """The points that were tried."""
-    tried = set()
+    """(the points that were tried, the cases that went wrong or missed their point, the number of cases)"""
+    tried, bad = set(), {}
     for item, point, fault, result in site.run(todo, end):
         tried.add(point)
         table.note(point, fault, result)
         record.note(item, point, fault, result)
-    return tried
+        bad[item] = not result.hit or result.outcome not in GOOD
+    return tried, [item for item in bad if bad[item]], len(bad)
 
 
 def work(site, args):
     seed = args.seed if args.seed is not None else seed_of_commit()
     rng = random.Random(seed)
-    if not args.all and not args.case and not args.random:
-        args.minutes = args.minutes or 7
     end = time.monotonic() + args.minutes * 60 if args.minutes else float("inf")
     other = rng.choice(kinds.OTHERS)
     first = first_shape(args, rng, other)
@@ -149,14 +158,18 @@ def work(site, args):
     if not args.all and not args.case:
         print(f"seed {seed}", flush=True)
     try:
-        tried = run_all(site, table, record, todo, end)
+        tried, bad, count = run_all(site, table, record, todo, end)
     except KeyboardInterrupt:
         print("interrupted")
         table.show()
         return 130
-    table.show()
     table.show_places()
-    return table.status(tried)
+    table.show()
+    status = 0 if args.resume and not todo else table.status(tried)
+    for case in [item for item in bad if isinstance(item, Case) and status != 0][:3]:
+        print(f"repeat: tests/lab/crash-matrix --shape {case.shape} --case {case.point}/{case.fault}")
+    print(f"matrix: {count} of {sum(len(kinds.of(point)[0].faults) for point in table.declared)} cases ran")
+    return status
 
 
 def show_recorded(files):

@@ -344,6 +344,7 @@ class RealHostCase(LabCase):
     all the time. No acknowledged write is ever lost, and no key that was there before is missing for a moment."""
 
     lab_options = {"hosts": 2, "members": 1}
+    independent = True
     writes = 20  # acknowledged in a test, at least
 
     @classmethod
@@ -362,10 +363,12 @@ class RealHostCase(LabCase):
         self.addCleanup(self.writer.stop)
 
     def run(self, result=None):
+        before = len(result.failures) + len(result.errors)
+        self.has_failed = lambda: len(result.failures) + len(result.errors) > before
         return unittest.TestCase.run(self, result)
 
     def tearDown(self):
-        if not self._outcome.success:
+        if self.has_failed():
             self.show_journal()
 
     def check_writes(self):

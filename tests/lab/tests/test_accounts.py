@@ -105,8 +105,7 @@ class AccountCase(LabCase):
 
 
 class Accounts(AccountCase):
-    slow = 2
-    sample = 0.5
+    seconds, independent = 25, True
     lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}}
 
     @classmethod
@@ -205,7 +204,7 @@ class Accounts(AccountCase):
 class Exposure(AccountCase):
     """Every transient unit that runs our own code is in a sandbox."""
 
-    slow = 1
+    seconds = 60
     lab_options = {"hosts": 2, "members": 1}
 
     def test_all_kinds(self):
@@ -224,7 +223,7 @@ class Exposure(AccountCase):
 class AccountsRescue(AccountCase):
     """The data directory is in a folder of the user etcd, who exchanges it while root fills it."""
 
-    slow = 1
+    seconds = 60
     lab_options = {"hosts": 2, "members": 2, "switches": {"ca": "same"}}
 
     def test_rescue(self):
@@ -254,7 +253,7 @@ class AccountsRescue(AccountCase):
 class AccountsWhileJobsRun(AccountCase):
     """irisadmin and etcd write into every folder of theirs all the time, while a node is added, rolled back and added again."""
 
-    slow, sample = 2, 0.34
+    seconds, independent = 30, True
     lab_options = {"hosts": 2, "members": 1}  # with a new CA, so that every file is replaced
 
     PACKAGE = "/etc/sysconfig/deephaven/etcd/dh_etcd_config.tgz"

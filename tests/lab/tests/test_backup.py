@@ -10,7 +10,7 @@ SERVICE = "dhetcd-backup.service"
 
 
 class Backup(LabCase):
-    slow = 2
+    seconds = 20
     lab_options = {"hosts": 3, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def listed(self):

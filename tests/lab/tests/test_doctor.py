@@ -57,6 +57,7 @@ class DoctorCase(LabCase):
 
 
 class Doctor(DoctorCase):
+    seconds = 6
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
 
     @classmethod
@@ -408,7 +409,7 @@ class DoctorBlind(DoctorCase):
 class DoctorLost(DoctorCase):
     """A host of a repair never comes back, its own or another one: no host stays locked. It comes back all the same."""
 
-    slow = 2
+    seconds = 40
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def setUp(self):
@@ -475,6 +476,7 @@ class DoctorLost(DoctorCase):
 class DoctorOldest(DoctorCase):
     """With etcd 3.4.23: a member without its host, and one whose etcd is newer."""
 
+    seconds = 15
     lab_options = {"hosts": 3, "members": 3, "suite": "bookworm", "switches": {"ca": "same"}}
 
     def test_a_hazard_of_the_version(self):

@@ -10,8 +10,6 @@ KEY = "/etc/etcd/dh/latest/ssl/peer.key"
 
 
 class Election(RealHostCase):
-    slow, sample = 1, 0.5
-
     def grow(self):
         """Returns the job's lines in the journal."""
         self.add(address(2))

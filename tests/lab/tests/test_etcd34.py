@@ -8,7 +8,7 @@ from test_rollback import Faults
 
 
 class RollbackEtcd34(Faults, LabCase):
-    slow, sample = 6, 0.07
+    seconds, independent = 25, True
     lab_options = {"hosts": 4, "members": 3, "suite": "bookworm", "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "new"}}
 

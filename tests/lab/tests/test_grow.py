@@ -22,6 +22,7 @@ SCRIPTS = {  # of a new host, and how its last line begins
 class GrowOneByOne(LabCase):
     """1 → 2 → 3 by systemctl, with a new CA: the front door of the product."""
 
+    seconds = 50
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "new"}}
 
     def test_grow(self):
@@ -85,6 +86,7 @@ class GrowOneByOne(LabCase):
 class GrowAsOneJob(LabCase):
     """1 → 3 as one job, same CA and passwords: no member is restarted; then 3 → 5 with a new CA."""
 
+    seconds = 70
     lab_options = {"hosts": 5, "members": 1, "switches": {"ca": "same", "latest": "absolute", "id_length": 8}}
 
     def check_plan(self):

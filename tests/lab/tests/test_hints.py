@@ -12,6 +12,7 @@ COMMAND = re.compile(r"(?:: |')((?:dhetcd|journalctl|ssh|ssh-keygen|systemctl) [
 
 
 class Hints(LabCase):
+    seconds = 4
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
 
     @classmethod

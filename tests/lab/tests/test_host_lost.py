@@ -28,7 +28,7 @@ def each_phase(*hosts, steps=STEPS):
 
 
 class LostCase(RealHostCase):
-    nodes, slow, writes = (), 20, 5
+    nodes, seconds, writes = (), 70, 5
 
     def setUp(self):
         super().setUp()
@@ -103,6 +103,7 @@ class LostFirstOfThree(LostCase):
 
 @each_phase("dh1", "dh2", "dh4", "dh5", steps=["add-early" if step == "add-learner" else step for step in STEPS])
 class LostOfFive(LostCase):
+    seconds = 80
     lab_options = {"hosts": 5, "members": 3}
     nodes = (4, 5)
 

@@ -41,7 +41,7 @@ class InstallerCase(LabCase):
 
 
 class Install(InstallerCase):
-    slow = 1
+    seconds = 8
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "same"}}
 
     def cnf(self, *argv, expect=0, user=None):
@@ -285,7 +285,7 @@ class Install(InstallerCase):
 class GrowWhole(InstallerCase):
     """The vendor's page from its first to its last step: an operator who is not root, over ssh users who are not."""
 
-    slow, sample = 2, 0.5
+    seconds, independent = 70, True
     lab_options = {"hosts": 5, "members": 1, "switches": {"ca": "same"}}
 
     @classmethod

@@ -37,7 +37,7 @@ def setUpModule():
 
 
 def name(suffix):
-    return f"test-{os.getpid()}-{suffix}"
+    return os.environ.get("DHETCD_LAB_PREFIX", f"test-{os.getpid()}-") + suffix
 
 
 def command(*args, **kwargs):
@@ -45,20 +45,28 @@ def command(*args, **kwargs):
                           check=False, **kwargs)
 
 
+class Speed(unittest.TestCase):
+    seconds, alone = 1, True
+
+    def test_up_in_15_seconds(self):
+        compile_tree.build()
+        began = time.monotonic()
+        with Lab(name("speed"), hosts=3, members=1):
+            self.assertLess(time.monotonic() - began, 15)
+
+
 class OneLab(unittest.TestCase):
     """Tests that leave the lab as it was share one."""
 
+    seconds = 3
+
     @classmethod
     def setUpClass(cls):
-        compile_tree.build()  # once; what is timed looks whether anything has changed since, and installs it
-        began = time.monotonic()
         cls.lab = Lab(name("one"), hosts=3, members=1)
         cls.lab.up()
-        cls.seconds = time.monotonic() - began
         cls.addClassCleanup(cls.lab.down)
 
-    def test_up_in_15_seconds(self):
-        self.assertLess(self.seconds, 15)
+    def test_up(self):
         self.assertEqual([h.address for h in self.lab.hosts],
                          ["10.128.1.149", "10.128.1.150", "10.128.1.151"])
         self.assertEqual(len(self.lab.members()["members"]), 1)
@@ -305,7 +313,7 @@ class Power(unittest.TestCase):
 
 
 class Growing(unittest.TestCase):
-    sample = 0.34
+    seconds, independent = 30, True
 
     """The vendor's page to the letter over the stand-ins."""
 
@@ -335,7 +343,7 @@ class Growing(unittest.TestCase):
 
 
 class Life(unittest.TestCase):
-    sample = 0.5
+    seconds, independent, alone = 12, True, True  # it compiles, and unpacks Debian 12
 
     def test_two_labs_at_once_and_nothing_left(self):
         a, b = Lab(name("a"), hosts=1, dhetcd=False), Lab(name("b"), hosts=1, dhetcd=False)
@@ -404,6 +412,8 @@ class Life(unittest.TestCase):
 
 
 class Switches(unittest.TestCase):
+    seconds = 1
+
     def test_edit_leaves_the_other_lines(self):
         from dhlab import switches  # pylint: disable=import-outside-toplevel
         text = "ca=new\n# a word\nbreak_etcdctl=fail\n"

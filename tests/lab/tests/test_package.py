@@ -48,7 +48,8 @@ def run(*argv, **options):
 class Package(LabCase):
     """On hosts of both Debians: what is built on Debian 12 is a package for Debian 13 too."""
 
-    sample = 0.25
+    seconds, independent = 40, True
+    setup_seconds, alone = 80, True  # it compiles the package
     lab_options = {"hosts": 2, "members": 1, "dhetcd": False, "switches": {"ca": "same"}}
 
     @classmethod

@@ -63,12 +63,12 @@ for each in FORWARD:
 
 
 class PairSameCA(Pair, LabCase):
-    slow, sample = 1, 0.1
+    seconds, independent = 35, True
     lab_options = {"hosts": 3, "members": 1, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
 
 class PairNewCA(Pair, LabCase):
-    slow, sample = 1, 0.1
+    seconds, independent = 35, True
     lab_options = {**PairSameCA.lab_options, "switches": {"ca": "new"}}
 
 

@@ -11,7 +11,7 @@ FAILPOINTS = "/var/lib/dhetcd/failpoints"
 class DeadLearner(LabCase):
     """In sync a moment ago, it is down when it is to be promoted: a cluster of one would lose its quorum to it."""
 
-    slow = 1
+    seconds = 50
     lab_options = {"hosts": 2, "members": 1, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def test_not_promoted(self):

@@ -101,9 +101,6 @@ END
 
 
 class OwnSettings(EditedHostCase):
-
-    slow, sample = 1, 0.34
-
     def test_1_data_directory_elsewhere(self):
         self.change("dh1", MOVE_DATA)
         self.add_and_check()
@@ -143,8 +140,7 @@ class OwnSettings(EditedHostCase):
 
 
 class Paths(EditedHostCase):
-
-    slow, sample = 1, 0.2
+    seconds = 25
 
     def check_both_ways(self):
         """Rolled back all is as before, and then it is added."""
@@ -300,7 +296,6 @@ class ClusterCase(HostCase):
 class Urls(ClusterCase):
     """Nobody answers at 10.128.1.90, another member at localhost, and the certificates know no names of hosts."""
 
-    slow, sample = 1, 0.5
     lab_options = {"hosts": 3, "members": 2}
     writes = 5  # members are restarted by hand
 
@@ -355,8 +350,8 @@ class Urls(ClusterCase):
 
 
 class OldConfiguration(ClusterCase):
-
-    sample, writes = 0.5, 5  # it is refused within a second
+    seconds = 15
+    writes = 5  # it is refused within a second
     lab_options = {"hosts": 3, "members": 3}
 
     def test_names_members_that_left(self):
@@ -370,8 +365,7 @@ class OldConfiguration(ClusterCase):
 
 
 class Alarms(ClusterCase):
-
-    sample = 0.5
+    seconds = 25
     lab_options = {**ClusterCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
 
     def test_full_database(self):
@@ -470,8 +464,7 @@ SSHD_CONFIG = "Banner /etc/issue.net\nMaxSessions 1\nPrintMotd yes\n"
 
 
 class Login(HostCase):
-
-    sample = 0.5
+    seconds = 20
 
     def test_odd_but_harmless(self):
         """Root's ssh configuration, the shell's startup file, and sshd's banner, all at once."""
@@ -509,8 +502,7 @@ class Login(HostCase):
 
 
 class NewHost(HostCase):
-
-    sample = 0.5
+    seconds = 20
 
     def test_refused(self):
         with self.subTest("masked"):
@@ -551,8 +543,7 @@ class NewHost(HostCase):
 
 
 class AllAtOnce(EditedHostCase):
-
-    slow = 1
+    seconds = 40
 
     def test_harmless_oddities(self):
         self.change("dh1", f"""{MOVE_DATA}{SET}

@@ -100,7 +100,8 @@ class RecoverCase(LabCase):
 
 
 class Recover(RecoverCase):
-    slow, sample = 2, 0.25
+    seconds, independent = 35, True
+
     # The job's host is off in the middle of a step, and of the undo.
     def test_1_job_host_off_in_unpack(self):
         """The boot recovers it, not the timer."""
@@ -393,7 +394,7 @@ class Pruning(RecoverCase):
 class HostGone(RecoverCase):
     """A host dies in the middle of a job: it holds up nobody, and is brought to the same end should it return."""
 
-    slow = 2
+    seconds = 45
     lab_options = {**RecoverCase.lab_options, "hosts": 4}
 
     def setUp(self):
@@ -479,7 +480,7 @@ class HostGone(RecoverCase):
 class HostReturns(RecoverCase):
     """A new voter was left out of "finish", and returns before its job has ended."""
 
-    slow, sample = 1, 0.5
+    seconds, independent = 40, True
 
     def lose_and_boot(self, at="forward.verify.applied"):
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")

@@ -26,7 +26,7 @@ NO_JOBS = ("ffffffff", "", "../../../etc", "x" * 300, "a\nb", "%s%n")
 
 
 class Refuse(LabCase):
-    slow, sample = 2, 0.7
+    seconds, independent = 6, True
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
 
     def setUp(self):

@@ -8,7 +8,7 @@ from support import BUSY, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address,
 
 
 class Remove(LabCase):
-    slow = 1
+    seconds = 25
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def remove(self, node, expect=SUCCEEDED):
@@ -111,7 +111,6 @@ class Replace(LabCase):
     """A new node in the place of a member, a client writing all the time. What etcd allows while a member is dead depends on
     its version."""
 
-    slow, one_of = 1, "replace"
     lab_options = {"hosts": 5, "members": 3}
 
     def replace(self, old, new, *options, expect=SUCCEEDED):
@@ -203,7 +202,7 @@ class ReplaceEtcd3530(Replace):
 class RemoveTakenOver(LabCase):
     """The job's own host is gone for good: another one ends it, by what the member list says."""
 
-    slow = 1
+    seconds = 40
     lab_options = {"hosts": 4, "members": 4, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def take_over(self, point, expect, state):
@@ -235,7 +234,7 @@ class RemoveTakenOver(LabCase):
 class ReplaceDead(LabCase):
     """A dead member is not removed before its time, nor by a job that is taken over."""
 
-    slow = 2
+    seconds = 50
     lab_options = {"hosts": 6, "members": 5, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def replace_until(self, point, old, new):

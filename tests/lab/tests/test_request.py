@@ -11,6 +11,7 @@ from test_schedule import clock
 
 
 class Request(LabCase):
+    seconds = 10
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "same"}}
 
     def setUp(self):

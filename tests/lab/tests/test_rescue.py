@@ -81,7 +81,7 @@ class RescueCase(LabCase):
 
 
 class Rescue(RescueCase):
-    slow, sample = 3, 0.2
+    seconds, independent = 70, True
     lab_options = {"hosts": 2, "members": 2, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def test_1_refused_while_there_is_a_quorum(self):
@@ -332,7 +332,7 @@ class Rescue(RescueCase):
 class RescueTooLate(RescueCase):
     """The lost members come back while dh1 is rescued, and have a quorum: what they acknowledge counts."""
 
-    slow = 2
+    seconds = 80
     lab_options = {"hosts": 3, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def rescue_until(self, reached):
@@ -386,6 +386,7 @@ class RescueTooLate(RescueCase):
 class RescueSecond(RescueCase):
     """The first node is lost: the second goes on under its own number, and a new first one gets the free number."""
 
+    seconds = 70
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "new"}}
 
     def test_rescue(self):
@@ -417,6 +418,7 @@ class RescueSecond(RescueCase):
 class RescueOldest(RescueCase):
     """The same with etcd 3.4.23, which has no etcdutl."""
 
+    seconds = 70
     lab_options = {"hosts": 2, "members": 2, "suite": "bookworm", "switches": {"ca": "same"}}
 
     def test_rescue(self):

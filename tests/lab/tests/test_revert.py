@@ -120,12 +120,12 @@ class Revert:
 
 
 class RevertSameCA(Revert, LabCase):
-    slow, sample = 2, 0.5
+    seconds, independent = 35, True
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "same"}}
 
 
 class RevertNewCA(Revert, LabCase):
-    slow, sample = 1, 0.17
+    seconds, independent = 40, True
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "new"}}
 
 

@@ -25,7 +25,7 @@ ARGUMENTS = {
 
 
 class Rights(LabCase):
-    slow = 2
+    seconds = 10
     lab_options = {"hosts": 4, "members": 1, "switches": {"ca": "same"}}
 
     @classmethod

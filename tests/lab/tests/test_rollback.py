@@ -386,7 +386,7 @@ class Faults:
 
 
 class RollbackNewCA(Faults, LabCase):
-    slow, shares = 4, "rollback"
+    seconds, independent = 25, True
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "new", "client_auth": "cert"}}
 
@@ -397,7 +397,7 @@ class RollbackNewCA(Faults, LabCase):
 
 
 class RollbackSameCA(Faults, LabCase):
-    slow, shares = 3, "rollback"
+    seconds, independent = 20, True
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "same", "latest": "absolute", "id_length": 8, "data_dir": "full"}}
 

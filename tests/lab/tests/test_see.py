@@ -95,7 +95,7 @@ class Page(html.parser.HTMLParser):
 
 
 class See(LabCase):
-    slow = 2
+    seconds = 6
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
 
     @classmethod

@@ -13,6 +13,7 @@ NEW, NODE = "dh2", address(2)
 
 
 class Story(LabCase):
+    seconds = 10
     lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}}
 
     def setUp(self):

@@ -9,8 +9,6 @@ from support import ROLLED_BACK, SUCCEEDED, LabCase, When, address, members, pre
 class System:
     """From one member to three: not with a script that fails, nor by a worker that dies, but then."""
 
-    slow, one_of = 8, "systems"  # minutes, on a machine that has neither the hosts' root file system nor the compiler's
-
     def test_1_rolls_back(self):
         before, list_before = states(self.lab), members(self.lab)
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")

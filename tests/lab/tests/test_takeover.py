@@ -43,7 +43,7 @@ class Fenced(LabCase):
 
 
 class Takeover(TakeoverCase):
-    slow, sample = 3, 0.25
+    seconds, independent = 70, True
     lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "same"}}
 
     def take_over(self, job, expect, host="dh2"):
@@ -155,6 +155,7 @@ class Takeover(TakeoverCase):
 class TakeoverLearner(TakeoverCase):
     """etcd heeds the old host all the same."""
 
+    seconds = 50
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def test_added_after_the_end(self):
@@ -242,7 +243,7 @@ class TakeoverOfTheRest(TakeoverCase):
 class TakeoverRace(TakeoverCase):
     """Not one host alone is at the job."""
 
-    slow, sample = 2, 0.2
+    seconds, independent = 80, True
     lab_options = TakeoverLearner.lab_options
 
     def begin(self):
@@ -323,6 +324,7 @@ class TakeoverOfRefusedRevert(TakeoverCase):
 class TakeoverOfRevert(TakeoverCase):
     """A job that was being rolled back when its host was lost: the node votes still, and is taken out all the same."""
 
+    seconds = 60
     lab_options = {"hosts": 5, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
     def setUp(self):
@@ -381,6 +383,7 @@ class TakeoverOfMany(TakeoverCase):
     """A job of two nodes, of which the first votes already. Of two members one is lost: without the new voter there would be
     no quorum."""
 
+    seconds = 50
     lab_options = {"hosts": 4, "members": 2, "switches": {"ca": "same"}}
 
     def test_1_all_are_checked_first(self):

@@ -11,6 +11,7 @@ OWN, GLOBAL = "/etc/dhetcd/known_hosts", "/etc/ssh/ssh_known_hosts"
 
 
 class Trust(LabCase):
+    seconds = 4
     lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}}
 
     @classmethod

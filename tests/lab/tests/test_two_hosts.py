@@ -32,7 +32,7 @@ class TwoHostsCase(LabCase):
 
 
 class TwoHosts(TwoHostsCase):
-    slow, sample = 2, 0.3
+    seconds, independent = 60, True
 
     def voters(self):
         return [m["name"] for m in self.lab.members()["members"]]

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The tests that exist, and what their classes declare."""
+
+import dataclasses
+import importlib
+import pathlib
+import sys
+import unittest
+
+DEFAULT_SECONDS = 30
+DEFAULT_SUITE = "trixie"
+
+
+class UsageError(Exception):
+    """The command line or a declaration is invalid. No test has run."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Needs:
+    """What is built before a class's lab can start. `options` are meson's; None: the lab has no dhetcd."""
+
+    suite: str = DEFAULT_SUITE
+    options: tuple[str, ...] | None = ()
+    etcd: str | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class TestClass:
+    """`name` is MODULE.CLASS, `tests` are MODULE.CLASS.TEST in their order. tests/lab/README.md explains the rest."""
+
+    name: str
+    tests: tuple[str, ...]
+    seconds: float = DEFAULT_SECONDS
+    setup_seconds: float = 0
+    independent: bool = False
+    alone: bool = False
+    needs: Needs = Needs()
+
+
+def load(folder: pathlib.Path) -> list[TestClass]:
+    sys.path.insert(0, str(folder))
+    classes = []
+    for path in sorted(folder.glob("test_*.py")):
+        values = vars(importlib.import_module(path.stem)).values()
+        cases = [v for v in values if isinstance(v, type) and issubclass(v, unittest.TestCase)]
+        found = [describe(case) for case in cases if case.__module__ == path.stem]
+        found = [cls for cls in found if cls.tests]
+        if not found:
+            raise UsageError(f"{path} has no test")
+        classes += found
+    return classes
+
+
+def describe(case: type[unittest.TestCase]) -> TestClass:
+    name = f"{case.__module__}.{case.__name__}"
+    seconds, setup_seconds = getattr(case, "seconds", DEFAULT_SECONDS), getattr(case, "setup_seconds", 0)
+    if not isinstance(seconds, (int, float)) or seconds <= 0:
+        raise UsageError(f"{name}: seconds must be a positive number, not {seconds!r}")
+    if not isinstance(setup_seconds, (int, float)) or setup_seconds < 0:
+        raise UsageError(f"{name}: setup_seconds must be 0 or more, not {setup_seconds!r}")
+    lab = getattr(case, "lab_options", {})
+    options = tuple(lab.get("meson_options", ())) if lab.get("dhetcd", True) else None
+    return TestClass(name, tuple(f"{name}.{test}" for test in unittest.TestLoader().getTestCaseNames(case)),
+                     seconds, setup_seconds, independent=bool(getattr(case, "independent", False)),
+                     alone=bool(getattr(case, "alone", False)),
+                     needs=Needs(lab.get("suite", DEFAULT_SUITE), options, lab.get("etcd_version")))
+
+
+def named(classes: list[TestClass], name: str) -> set[str]:
+    """The tests of MODULE, CLASS, MODULE.CLASS, CLASS.TEST or MODULE.CLASS.TEST."""
+    found = set()
+    for test in (test for cls in classes for test in cls.tests):
+        module, cls, method = test.split(".")
+        if name in (module, cls, f"{module}.{cls}", f"{cls}.{method}", test):
+            found.add(test)
+    if not found:
+        raise UsageError(f"module, class or test '{name}' not found; see: tests/lab/run-tests --all --list")
+    return found

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Runs the integration tests: a fixed core and a rotation that the seed draws, or all, or the named ones.
+tests/lab/README.md says what a class of tests may declare."""
+
+import argparse
+import concurrent.futures
+import hashlib
+import os
+import pathlib
+import signal
+import sys
+import time
+
+from dhlab import CannotRun, Lab, LabError, compile as compiler, etcd, paths, preconditions, rootfs
+from dhlab.run import run
+
+from . import catalog, draw, report
+from .catalog import Needs, TestClass, UsageError
+from .pool import Pool
+from .record import FAILED, Record, Result
+
+TESTS = paths.LAB / "tests"
+SKIPPED_STATUS = 77
+
+
+def arguments() -> argparse.Namespace:
+    build = pathlib.Path(os.environ.get("DHETCD_BUILD") or paths.TREE / "build-tests")
+    parser = argparse.ArgumentParser(prog="run-tests", description=__doc__)
+    parser.add_argument("--seed", type=int, help="draws the rotation (default: what tests/seed prints)")
+    parser.add_argument("--all", action="store_true", help="run every test")
+    parser.add_argument("--list", action="store_true", help="print the tests that would run, and run none")
+    parser.add_argument("--jobs", type=int, default=draw.LABS, help=f"labs at a time ({draw.LABS})")
+    parser.add_argument("--resume", action="store_true", help="keep the tests that have passed, at whichever commit, "
+                        "and run the failed and missing ones")
+    parser.add_argument("--results", type=pathlib.Path, default=build / "lab", metavar="FOLDER",
+                        help="for results.jsonl, logs/ and failed/ (build-tests/lab)")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="run this module, class or test")
+    args = parser.parse_args()
+    if args.jobs < 1:
+        parser.error("--jobs must be 1 or more")
+    return args
+
+
+def choose(classes: list[TestClass], args: argparse.Namespace) -> tuple[set[str], str]:
+    """The tests to run, and a line that says how they were chosen."""
+    if args.names:
+        tests = set().union(*(catalog.named(classes, name) for name in args.names))
+        return tests, f"{len(tests)} named tests"
+    if args.all:
+        return {test for cls in classes for test in cls.tests}, "all tests"
+    seed = args.seed if args.seed is not None else int(run([str(paths.TREE / "tests/seed")]).stdout)
+    core = draw.core(classes)
+    draw.check_drawable(classes, core)
+    drawn = draw.rotation(classes, core, seed)
+    return core | drawn, (f"seed {seed}: {len(core)} tests of the core and {len(drawn)} of the rotation, about "
+                          f"{draw.estimate(classes, core | drawn):.0f} s on a fresh machine")
+
+
+def commit() -> str:
+    try:
+        return run(["git", "-C", str(paths.TREE), "describe", "--always", "--dirty"]).stdout.strip()
+    except LabError:
+        return "an unknown commit"
+
+
+def prepare(needs: list[Needs]) -> None:
+    """Unpacks and compiles everything now, so that no compiler runs beside a test that depends on timing."""
+    builds = list(dict.fromkeys((need.suite, need.options) for need in needs if need.options is not None))
+    with concurrent.futures.ThreadPoolExecutor(2) as threads:
+        tasks = [threads.submit(rootfs.root, "build", suite) for suite in {suite for suite, _ in builds}]
+        tasks += [threads.submit(rootfs.base, suite) for suite in {need.suite for need in needs}]
+        tasks += [threads.submit(etcd.layer, version) for version in {need.etcd for need in needs if need.etcd}]
+        for task in tasks:
+            task.result()
+    for suite, options in builds:
+        print(f"compiling for {suite} {' '.join(options)}", flush=True)
+        compiler.build(suite, options)
+
+
+def take_down(prefix: str) -> None:
+    for lab in paths.state().glob(f"{prefix}*"):
+        if not lab.name.endswith(".failed"):
+            Lab(name=lab.name).down()
+
+
+def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: int) -> int:
+    tests = draw.remaining(classes, chosen, record.passed())
+    kept = [record.results[test] for test in sorted(chosen - tests)]
+    todo = draw.batches(classes, tests)
+    print(f"{len(tests)} tests to run; results and logs are in {record.folder}", flush=True)
+    prepare(draw.needs_of(todo))
+
+    began, results = time.monotonic(), {}
+
+    def show(result: Result) -> None:
+        results[result.test] = result
+        note = f" ({result.detail})" if result.detail else ""
+        if result.outcome == FAILED:
+            note = f"\n    see {record.failure_log(result.test)}"
+        print(f"{len(results):3}/{len(tests)} {time.monotonic() - began:5.0f} s  {result.outcome:7} "
+              f"{result.seconds:4.0f} s  {result.test}{note}\n", end="", flush=True)
+
+    # Only one run at a time has the folder, so labs with this prefix are ours, or those of a run that was killed.
+    prefix = os.environ.get("DHETCD_LAB_PREFIX", "") + hashlib.sha256(bytes(record.folder)).hexdigest()[:4] + "-"
+    take_down(prefix)
+    pool = Pool(TESTS, record, prefix, take_down, show)
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: pool.stopping.set())
+    pool.run([batch for batch in todo if batch.cls.alone], 1)
+    pool.run([batch for batch in todo if not batch.cls.alone], jobs)
+
+    ended = list(results.values())
+    failed = [result for result in ended if result.outcome == FAILED]
+    print(*report.underestimated(classes, ended), *report.failures(failed, todo, record), "",
+          *report.totals(ended, kept, len(chosen), sum(len(cls.tests) for cls in classes)), sep="\n")
+    return 1 if failed or len(ended) < len(tests) else 0
+
+
+def work(args: argparse.Namespace) -> int:
+    classes = catalog.load(TESTS)
+    chosen, how = choose(classes, args)
+    if args.list:
+        print(*(test for cls in classes for test in cls.tests if test in chosen), sep="\n", flush=True)
+        print(f"lab: {len(chosen)} of {sum(len(cls.tests) for cls in classes)} tests; {how}", file=sys.stderr)
+        return 0
+    print(how, flush=True)
+    preconditions.check()
+    record = Record(args.results.resolve(), commit(), args.resume)
+    return run_tests(classes, chosen, record, args.jobs)
+
+
+def main() -> int:
+    try:
+        return work(arguments())
+    except CannotRun as e:
+        print(f"run-tests: {e}", file=sys.stderr)
+        return SKIPPED_STATUS
+    except LabError as e:
+        print(f"run-tests: {e}", file=sys.stderr)
+        return 1
+    except UsageError as e:
+        print(f"run-tests: {e}", file=sys.stderr)
+        return 2
+    except KeyboardInterrupt:
+        return 130

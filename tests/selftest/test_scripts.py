@@ -1,0 +1,126 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""tests/seed, tests/check/python and tests/run, copied into a small tree whose other programs only note their call."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+TREE = pathlib.Path(__file__).resolve().parents[2]
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("GIT_", "DHETCD_"))}
+
+
+class TreeCase(unittest.TestCase):
+    def setUp(self):
+        self.tree = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.write("meson.build", "project('toy')\n")
+        self.write("src/a.c", "int a;\n")
+
+    def write(self, name, text):
+        path = self.tree / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        path.chmod(0o755)
+
+    def copy(self, name):
+        self.write(name, (TREE / name).read_text())
+
+    def call(self, *argv, status=0):
+        done = subprocess.run(argv, cwd=self.tree, env=ENVIRONMENT, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, timeout=300, check=False)
+        self.assertEqual(done.returncode, status, done.stdout)
+        return done.stdout
+
+
+class Seed(TreeCase):
+    def test_of_a_commit(self):
+        self.copy("tests/seed")
+        self.call("git", "init", "-q")
+        self.call("git", "-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false",
+                  "commit", "-q", "--allow-empty", "-m", "first")
+        self.assertEqual(int(self.call("tests/seed")), int(self.call("git", "rev-parse", "HEAD")[:7], 16) + 1)
+
+    def test_of_a_tarball(self):
+        self.copy("tests/seed")
+        first = int(self.call("tests/seed"))
+        self.assertEqual(int(self.call("tests/seed")), first)
+        self.write("src/a.c", "int b;\n")
+        self.assertNotEqual(int(self.call("tests/seed")), first)
+
+
+@unittest.skipUnless(shutil.which("flake8"), "flake8 is not installed")
+class Lint(TreeCase):
+    def test_new_files_only(self):
+        self.copy("tests/check/python")
+        self.write("tests/check/python-exempt", "# comment\nold.py\n")
+        self.write("old.py", "import os\n")
+        self.write("build-tests/generated.py", "import os\n")
+        self.call("tests/check/python")
+
+        self.write("tests/old.py", "import os\n")
+        self.write("contrib/script", "#!/usr/bin/env python3\nimport os\n")
+        (self.tree / "old.py").unlink()
+        said = self.call("tests/check/python", status=1)
+        self.assertEqual([line.split()[0] for line in said.splitlines()],
+                         ["old.py", "contrib/script:2:1:", "tests/old.py:1:1:"])
+
+
+class Run(TreeCase):
+    PARTS = ("matrix", "lab", "analyzer", "crash", "package", "fuzz", "model", "check")
+
+    def setUp(self):
+        super().setUp()
+        self.copy("tests/run")
+        self.copy("tests/seed")
+        self.write("contrib/install-deps", "#!/bin/sh\n")
+        self.write("tests/lab/lab", "#!/bin/sh\n")
+        for name in ("model/run", "fuzz/run", "crash/run", "lab/run-tests", "lab/crash-matrix"):
+            self.program(name)
+        for check in (TREE / "tests/check").iterdir():
+            self.program(f"check/{check.name}")
+
+    def program(self, name, more=""):
+        self.write(f"tests/{name}", f'#!/bin/sh\necho {name} "$@" >>calls\n{more}\n')
+
+    def calls(self):
+        lines = (self.tree / "calls").read_text().splitlines()
+        (self.tree / "calls").unlink()
+        return lines
+
+    def test_order_and_seed(self):
+        self.program("lab/run-tests", "echo 'lab: 3 of 9 tests ran'")
+        self.program("model/run", "exit 77")
+        said = self.call("tests/run", "--seed=7", *self.PARTS).splitlines()
+        calls = self.calls()
+        self.assertEqual([call.split(" --jobs")[0] for call in calls[-7:]], [
+            "model/run", "fuzz/run --seed 7", "check/packaging 9", "crash/run --seed 7", "check/analyzer",
+            "lab/run-tests --seed 7", "lab/crash-matrix --seed 7"])
+        self.assertEqual(len(calls), len(set(calls)))
+        self.assertEqual(said[-2:], ["lab: 3 of 9 tests ran", f"{len(calls) - 1} passed, 0 failed, 1 skipped"])
+
+    def test_a_failure_ends_the_run_and_is_resumed(self):
+        self.program("fuzz/run", "echo 'a.c:1: error: the cause'; seq 1000; exit 1")
+        said = self.call("tests/run", "--seed", "7", "model", "fuzz", "lab", status=1).splitlines()
+        self.assertEqual(self.calls(), ["model/run", "fuzz/run --seed 7"])
+        self.assertIn("a.c:1: error: the cause", said[-40:])
+        self.assertIn("Repeat it with: tests/fuzz/run --seed 7", "\n".join(said[-40:]))
+        self.assertEqual(said[-1], "1 passed, 1 failed, 0 skipped")
+
+        self.program("fuzz/run")
+        for expected in (["fuzz/run --seed 7"], []):
+            said = self.call("tests/run", "--seed", "7", "--resume", "model", "fuzz", "lab")
+            self.assertEqual(self.calls(), [*expected, "lab/run-tests --seed 7 --jobs 4 --resume"])
+            self.assertIn("(earlier, at ", said)
+
+    def test_a_lab_that_cannot_run_is_no_success(self):
+        self.write("tests/lab/lab", "#!/bin/sh\necho 'not root'; exit 77\n")
+        said = self.call("tests/run", "lab", "matrix")
+        self.assertIn("not root", said)
+        self.assertEqual(said.splitlines()[-1], "0 passed, 0 failed, 2 skipped")
+
+    def test_bad_arguments(self):
+        for argv in (["--seed"], ["--seed", "x"], ["--jobs=0"], ["labs"], ["unit sanitize"]):
+            self.assertIn("tests/run --help", self.call("tests/run", *argv, status=2))
+        self.assertFalse((self.tree / "calls").exists())
