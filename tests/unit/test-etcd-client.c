@@ -522,7 +522,7 @@ static void test_urls(EtcdClient *root) {
 /* A key that is deleted later was there all the same; in other data it never was. */
 static void test_known_key(EtcdClient *root) {
         _cleanup_free_ char *key = NULL, *compacted = NULL;
-        uint64_t quota = 0, size = 0;
+        EtcdMetrics metrics;
         int64_t revision = 0;
 
         printf("a key that exists\n");
