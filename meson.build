@@ -24,6 +24,7 @@ libarchive = dependency('libarchive')
 libyaml = dependency('yaml-0.1')
 protobuf_c = dependency('libprotobuf-c')
 libcrypto = dependency('libcrypto')
+libssl = dependency('libssl')
 inih = dependency('inih')
 systemd = dependency('systemd', required : false)
 

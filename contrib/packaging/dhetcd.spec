@@ -17,6 +17,7 @@ BuildRequires:  pkgconfig(yaml-0.1)
 BuildRequires:  pkgconfig(libprotobuf-c)
 BuildRequires:  protobuf-c-compiler
 BuildRequires:  pkgconfig(libcrypto)
+BuildRequires:  pkgconfig(libssl)
 BuildRequires:  pkgconfig(inih)
 BuildRequires:  libacl-devel
 BuildRequires:  scdoc

@@ -15,132 +15,23 @@
 #include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 
-#define CERTIFICATES_MAX 1024U
 #define FILES_MAX 256U
-#define BEGIN "-----BEGIN "
-#define END "-----END "
 
 DEFINE_CLEANUP(BIO *, BIO_free_all)
 
-typedef struct Certificate {
-        X509 *x509;
-        unsigned char fingerprint[EVP_MAX_MD_SIZE];
-        unsigned size;
-} Certificate;
-
-typedef struct Certificates {
-        Certificate *items;
-        size_t n;
-} Certificates;
-
-static void certificates_done(Certificates *c) {
-        for (size_t i = 0; i < c->n; i++)
-                X509_free(c->items[i].x509);
-        free(c->items);
-}
-
-static bool is_authority(const Certificate *c) {
-        int kind = X509_check_ca(c->x509);
-
-        return kind == 1 || kind == 3; /* basicConstraints CA; self-signed, version 1 */
-}
-
-static bool certificates_contain(const Certificates *list, const Certificate *c) {
-        for (size_t i = 0; i < list->n; i++)
-                if (list->items[i].size == c->size && memcmp(list->items[i].fingerprint, c->fingerprint, c->size) == 0)
-                        return true;
-        return false;
-}
-
-/* Takes x509 over, whatever it returns. A certificate that is there already is dropped. */
-static int certificates_add(Certificates *list, X509 *x509) {
-        Certificate c = { .x509 = x509 }, *grown;
-
-        if (!X509_digest(x509, EVP_sha256(), c.fingerprint, &c.size)) {
-                X509_free(x509);
-                return -ENOMEM;
-        }
-        if (certificates_contain(list, &c)) {
-                X509_free(x509);
-                return 0;
-        }
-
-        grown = list->n < CERTIFICATES_MAX ? reallocarray(list->items, list->n + 1, sizeof(Certificate)) : NULL;
-        if (!grown) {
-                X509_free(x509);
-                return list->n < CERTIFICATES_MAX ? -ENOMEM : -E2BIG;
-        }
-        list->items = grown;
-        list->items[list->n++] = c;
-        return 0;
-}
-
-/* The next "-----BEGIN …CERTIFICATE-----" that begins a line, NULL where there is none. Keys, requests and comments are
- * skipped unparsed. */
-static const char *next_block(const char *text, const char *p) {
-        static const char *const names[] = { "CERTIFICATE-----", "X509 CERTIFICATE-----", "TRUSTED CERTIFICATE-----" };
-
-        while ((p = strstr(p, BEGIN))) {
-                const char *name = p + strlen(BEGIN);
-
-                for (size_t i = 0; i < ELEMENTSOF(names); i++)
-                        if (strncmp(name, names[i], strlen(names[i])) == 0 && (p == text || p[-1] == '\n'))
-                                return p;
-                p = name;
-        }
-
-        return NULL;
-}
-
-/* Every certificate of a PEM text, each once, in its order. */
-static int read_certificates(const char *pem, Certificates *ret, char **reterr) {
-        const char *p = pem;
-        int r;
-
-        if (strlen(pem) > PEM_SIZE_MAX)
-                return fail(reterr, -EFBIG, "certificates of more than %u bytes", PEM_SIZE_MAX);
-
-        while ((p = next_block(pem, p))) {
-                const char *end = strstr(p, END), *next = strstr(p + strlen(BEGIN), BEGIN);
-                _cleanup_(BIO_free_allp) BIO *bio = NULL;
-                X509 *x509;
-
-                if (!end || (next && next < end))
-                        return fail(reterr, -EBADMSG, "a certificate block has no end");
-                end += strcspn(end, "\n");
-
-                bio = BIO_new_mem_buf(p, (int) (end - p));
-                if (!bio)
-                        return -ENOMEM;
-                x509 = PEM_read_bio_X509_AUX(bio, NULL, NULL, NULL);
-                if (!x509)
-                        return fail(reterr, -EBADMSG, "certificate %zu in it does not parse", ret->n + 1);
-                r = certificates_add(ret, x509);
-                if (r < 0)
-                        return fail(reterr, r, "the certificates cannot be stored: %s", strerror(-r));
-                p = end;
-        }
-
-        return 0;
-}
-
 /* The CA certificates of `list` that are not in `except` (which may be NULL), as PEM. */
 static int format_certificates(const Certificates *list, const Certificates *except, char **ret) {
-        _cleanup_(BIO_free_allp) BIO *bio = BIO_new(BIO_s_mem());
-        char *data;
-        long size;
+        _cleanup_certificates_ Certificates chosen = {};
 
-        if (!bio)
-                return -ENOMEM;
         for (size_t i = 0; i < list->n; i++) {
-                if (!is_authority(&list->items[i]) || (except && certificates_contain(except, &list->items[i])))
+                if (!certificate_is_authority(list->items[i]) ||
+                    (except && certificates_contain(except, list->items[i])))
                         continue;
-                if (!PEM_write_bio_X509(bio, list->items[i].x509))
+                if (certificates_add(&chosen, list->items[i]) < 0)
                         return -ENOMEM;
         }
 
-        size = BIO_get_mem_data(bio, &data);
-        *ret = size > 0 ? strndup(data, (size_t) size) : strdup("");
+        *ret = certificates_format(&chosen);
         return *ret ? 0 : -ENOMEM;
 }
 
@@ -148,7 +39,7 @@ int authorities_of(const char *pem, char **ret_pem, char **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
-        r = read_certificates(pem, &list, reterr);
+        r = certificates_parse(pem, &list, reterr);
         if (r < 0)
                 return r;
         return format_certificates(&list, NULL, ret_pem);
@@ -158,10 +49,10 @@ int authorities_missing(const char *pem, const char *add, char **ret_pem, char *
         _cleanup_(certificates_done) Certificates present = { .n = 0 }, wanted = { .n = 0 };
         int r;
 
-        r = read_certificates(pem, &present, reterr);
+        r = certificates_parse(pem, &present, reterr);
         if (r < 0)
                 return r;
-        r = read_certificates(add, &wanted, reterr);
+        r = certificates_parse(add, &wanted, reterr);
         if (r < 0)
                 return r;
         return format_certificates(&wanted, &present, ret_pem);
@@ -212,15 +103,15 @@ int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *re
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
-        r = read_certificates(pem, &list, reterr);
+        r = certificates_parse(pem, &list, reterr);
         if (r < 0)
                 return r;
         if (list.n == 0)
                 return fail(reterr, -ENODATA, "there is no certificate in it");
 
-        r = time_of(X509_get0_notBefore(list.items[0].x509), ret_not_before);
+        r = time_of(X509_get0_notBefore(list.items[0]), ret_not_before);
         if (r >= 0)
-                r = time_of(X509_get0_notAfter(list.items[0].x509), ret_not_after);
+                r = time_of(X509_get0_notAfter(list.items[0]), ret_not_after);
         return r < 0 ? fail(reterr, r, "the certificate's dates do not parse") : 0;
 }
 
@@ -256,23 +147,21 @@ static int search_certificates(Search *s, Candidate *c, const char *text, char *
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
-        r = read_certificates(text, &list, reterr);
+        r = certificates_parse(text, &list, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", c->path);
 
         for (size_t i = 0; i < list.n; i++) {
-                bool authority = is_authority(&list.items[i]);
+                bool authority = certificate_is_authority(list.items[i]);
 
-                if (!authority && c->certificate)
-                        continue;
-                if (!X509_up_ref(list.items[i].x509))
-                        return -ENOMEM;
-                if (!authority)
-                        c->certificate = list.items[i].x509;
-                else {
-                        r = certificates_add(&s->authorities, list.items[i].x509);
+                if (authority) {
+                        r = certificates_add(&s->authorities, list.items[i]);
                         if (r < 0)
                                 return r;
+                } else if (!c->certificate) {
+                        if (!X509_up_ref(list.items[i]))
+                                return -ENOMEM;
+                        c->certificate = list.items[i];
                 }
         }
 

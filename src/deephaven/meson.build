@@ -4,6 +4,7 @@ deephaven = declare_dependency(
   link_with : static_library('deephaven',
     'authorities.c', 'installer-output.c', 'installer.c', 'package-archive.c',
     'package-check.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
+    'clients/endpoints.c',
     'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-nodes.c',
     'yaml/config-settings.c',
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',

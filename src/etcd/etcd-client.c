@@ -38,6 +38,8 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr)
         }
         c->cancel_fd = options->cancel_fd;
         c->unverified = options->unverified;
+        c->on_unknown_certificate = options->on_unknown_certificate;
+        c->userdata = options->userdata;
         if (copy_option(options->user, &c->user) < 0 || copy_option(options->password, &c->password) < 0 ||
             copy_option(options->ca_file, &c->ca_file) < 0 || copy_option(options->cert_file, &c->cert_file) < 0 ||
             copy_option(options->key_file, &c->key_file) < 0 || copy_option(options->server_name, &c->server_name) < 0)
@@ -98,7 +100,9 @@ int etcd_client_set_voters(EtcdClient *c, char *const *endpoints) {
 }
 
 int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char **reterr) {
-        const GrpcTls tls = { c->ca_file, c->cert_file, c->key_file, c->server_name, c->unverified };
+        const GrpcTls tls = { c->ca_file,     c->cert_file,  c->key_file,
+                              c->server_name, c->unverified, c->on_unknown_certificate,
+                              c->userdata };
         char host[HOST_MAX];
         uint16_t port;
         int r;

@@ -32,6 +32,9 @@ typedef struct EtcdOptions {
         int cancel_fd;                    /* readable = end the call; -1: none */
         const char *server_name; /* for which every server's certificate must be valid; NULL: the endpoint's host */
         bool unverified;         /* any server's certificate is accepted; not allowed with a login */
+        /* See GrpcOnUnknownCertificate; may be NULL. */
+        int (*on_unknown_certificate)(const char *endpoint, void *userdata, char **reterr);
+        void *userdata;
 } EtcdOptions;
 
 int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr) _must_check_;

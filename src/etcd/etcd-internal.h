@@ -21,6 +21,8 @@ struct EtcdClient {
         char *user, *password;
         char *ca_file, *cert_file, *key_file, *server_name;
         bool unverified;
+        GrpcOnUnknownCertificate on_unknown_certificate;
+        void *userdata;
         int cancel_fd;
 
         char **voters;

@@ -3,12 +3,14 @@
 #include "grpc-transport.h"
 
 #include <inttypes.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 #include <signal.h>
 #include <time.h>
 
 #include "basic/error.h"
 #include "basic/string-util.h"
+#include "basic/tls/certificates.h"
 
 #if LIBCURL_VERSION_NUM < 0x074200 /* 7.66 */
 #define curl_multi_poll curl_multi_wait
@@ -151,6 +153,17 @@ static size_t on_curl_header(char *line, size_t size, size_t n, void *userdata) 
                         return _code;                                                                                  \
         } while (false)
 
+static CURLcode on_tls_context(CURL *easy, void *context, void *userdata) {
+        SSL_CTX_set_cert_verify_callback(context, certificate_verify_handshake, NULL);
+        return CURLE_OK;
+}
+
+static bool curl_uses_openssl(void) {
+        const char *version = curl_version_info(CURLVERSION_NOW)->ssl_version;
+
+        return version && strncmp(version, "OpenSSL/", strlen("OpenSSL/")) == 0;
+}
+
 /* What is the same for all transfers of a channel. */
 static CURLcode set_channel(GrpcChannel *ch, const Transfer *t) {
         SET(ch->easy, CURLOPT_ERRORBUFFER, ch->error);
@@ -180,6 +193,8 @@ static CURLcode set_channel(GrpcChannel *ch, const Transfer *t) {
         if (ch->tls.ca_file) {
                 SET(ch->easy, CURLOPT_CAINFO, ch->tls.ca_file);
                 SET(ch->easy, CURLOPT_CAPATH, NULL); /* else the system's CAs are trusted too */
+                if (!ch->tls.unverified && curl_uses_openssl())
+                        SET(ch->easy, CURLOPT_SSL_CTX_FUNCTION, on_tls_context);
         }
         if (ch->tls.cert_file) {
                 SET(ch->easy, CURLOPT_SSLCERT, ch->tls.cert_file);
@@ -397,8 +412,7 @@ static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, char **reterr) 
         return 0;
 }
 
-int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) {
-        CURLcode code = CURLE_OK;
+static int transfer_once(GrpcChannel *ch, Transfer *t, CURLcode *code, char **reterr) {
         int r;
 
         r = prepare(ch, t, reterr);
@@ -409,12 +423,42 @@ int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) {
                 return r;
         }
 
-        r = drive_without_sigpipe(ch, t, &code);
-        r = r < 0 ? explain_transfer_failure(ch, t, r, reterr) : conclude(ch, t, code, reterr);
+        r = drive_without_sigpipe(ch, t, code);
+        r = r < 0 ? explain_transfer_failure(ch, t, r, reterr) : conclude(ch, t, *code, reterr);
         (void) curl_multi_remove_handle(ch->multi, ch->easy);
         if (r < 0)
                 grpc_channel_disconnect(ch);
         else
                 (void) curl_easy_setopt(ch->easy, CURLOPT_HTTPHEADER, NULL); /* the caller frees it */
         return r;
+}
+
+/* An empty CA file is an error of its own. */
+static bool is_unknown_certificate(CURLcode code) {
+#if LIBCURL_VERSION_NUM < 0x073e00 /* 7.62 */
+        if (code == CURLE_SSL_CACERT)
+                return true;
+#endif
+        return code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE;
+}
+
+int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) {
+        _cleanup_free_ char *why = NULL, *why_unknown = NULL;
+        CURLcode code = CURLE_OK;
+        uint64_t begun;
+        int r;
+
+        r = transfer_once(ch, t, &code, &why);
+        if (r >= 0)
+                return r;
+        if (!ch->tls.on_unknown_certificate || !is_unknown_certificate(code))
+                return fail(reterr, r, "%s", error_text(why, r));
+
+        /* The handshake has failed, so the server has not seen the request. */
+        begun = now_boot();
+        if (ch->tls.on_unknown_certificate(ch->endpoint, ch->tls.userdata, &why_unknown) < 0)
+                return fail(reterr, r, "%s%s%s", error_text(why, r), why_unknown ? "; " : "", why_unknown ?: "");
+        if (t->deadline > begun)
+                t->deadline = deadline_after(t->deadline - begun);
+        return transfer_once(ch, t, &code, reterr);
 }

@@ -16,11 +16,17 @@
 
 typedef struct GrpcChannel GrpcChannel;
 
+/* Called when the certificate of a server is not accepted. It may add to the CA file; then the call is tried once more,
+ * with the time that it had. On failure, *reterr says why nothing could be added. */
+typedef int (*GrpcOnUnknownCertificate)(const char *endpoint, void *userdata, char **reterr);
+
 typedef struct GrpcTls {
         const char *ca_file;              /* NULL: the system's */
         const char *cert_file, *key_file; /* NULL: none */
         const char *server_name;          /* for which every server's certificate must be valid; NULL: its own */
         bool unverified;                  /* any server's certificate is accepted */
+        GrpcOnUnknownCertificate on_unknown_certificate; /* may be NULL */
+        void *userdata;
 } GrpcTls;
 
 /* All strings in `tls` are borrowed and must outlive the channel. */

@@ -16,9 +16,9 @@ etcd_lib = static_library('etcd',
   'etcd-snapshot.c', 'grpc.c', 'grpc-error.c', 'grpc-frame.c', 'grpc-transport.c', 'snapshot-sink.c', etcd_pb[1],
   include_directories : src_inc,
   link_with : etcd_pb_lib,
-  dependencies : [basic, libcurl, protobuf_c, libcrypto, dependency('threads')])
+  dependencies : [basic, libcurl, protobuf_c, libcrypto, libssl, dependency('threads')])
 
 etcd = declare_dependency(
   link_with : etcd_lib,
   include_directories : src_inc,
-  dependencies : [basic, libcurl, protobuf_c, libcrypto, dependency('threads')])
+  dependencies : [basic, libcurl, protobuf_c, libcrypto, libssl, dependency('threads')])

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 cmocka = dependency('cmocka', required : get_option('tests'))
-libssl = dependency('libssl', required : get_option('tests'))
-if not cmocka.found() or not libssl.found()
+if not cmocka.found()
   message('no unit tests: they need cmocka (contrib/install-deps check)')
 else
   # test-NAME.c tests src/*/NAME.c: NAME : [what else it is compiled of, what it is linked with].

@@ -8,10 +8,10 @@
 #include "basic/files/fs.h"
 #include "basic/files/untrusted-path.h"
 #include "deephaven/authorities.h"
+#include "deephaven/clients/endpoints.h"
 #include "work.h"
 
 #define SECRET_SIZE_MAX 4096U
-#define ENDPOINTS_SIZE_MAX 8192U
 
 char *work_trust_path(const Work *w) {
         return format("%s/trust.pem", w->dir);
@@ -73,7 +73,6 @@ int root_client_endpoints(char ***ret, char **reterr) {
         static const char path[] = DH_ROOT_CLIENT_DIR "/endpoints";
         _cleanup_free_ char *text = NULL, *why = NULL;
         _cleanup_strv_ char **endpoints = NULL;
-        char *saved = NULL;
         int r;
 
         r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
@@ -83,15 +82,9 @@ int root_client_endpoints(char ***ret, char **reterr) {
                         "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
                         "node with an etcd member",
                         error_text(why, r));
-        for (char *word = strtok_r(text, ", \t\r\n", &saved); word; word = strtok_r(NULL, ", \t\r\n", &saved)) {
-                _cleanup_free_ char *endpoint = NULL;
-
-                r = url_from_endpoint(word, &endpoint);
-                if (r >= 0)
-                        r = strv_append(&endpoints, endpoint);
-                if (r == -ENOMEM)
-                        return r;
-        }
+        r = endpoints_split(text, &endpoints);
+        if (r < 0)
+                return r;
         if (!endpoints)
                 return fail(reterr, -EBADMSG, "%s names no endpoint https://HOST:PORT", path);
         *ret = TAKE_PTR(endpoints);

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "endpoints.h"
+
+#include <assert.h>
+
+#include "basic/string-util.h"
+
+#define BLANKS " \t\r"
+#define SEPARATORS ",\n" BLANKS
+#define SCHEME "https://"
+
+/* An entry, as offsets into the text. */
+typedef struct Entry {
+        size_t start, end;
+} Entry;
+
+/* Moves to the entry behind *e; begin with an empty one. */
+static bool next_entry(const char *text, Entry *e) {
+        size_t at = e->end + strspn(text + e->end, SEPARATORS);
+
+        while (text[at] == '#') {
+                at += strcspn(text + at, "\n");
+                at += strspn(text + at, SEPARATORS);
+        }
+        if (text[at] == '\0')
+                return false;
+        *e = (Entry){ at, at + strcspn(text + at, SEPARATORS) };
+        return true;
+}
+
+static int entry_url(const char *text, const Entry *e, char **ret) {
+        _cleanup_free_ char *word = strndup(text + e->start, e->end - e->start);
+
+        return word ? url_from_endpoint(word, ret) : -ENOMEM;
+}
+
+int endpoints_split(const char *text, char ***ret) {
+        _cleanup_strv_ char **urls = NULL;
+        int invalid = 0, r;
+
+        assert(text);
+
+        for (Entry e = {}; next_entry(text, &e);) {
+                _cleanup_free_ char *url = NULL;
+
+                r = entry_url(text, &e, &url);
+                if (r == -ENOMEM)
+                        return r;
+                if (r < 0) {
+                        invalid++;
+                        continue;
+                }
+                r = strv_append(&urls, url);
+                if (r < 0)
+                        return r;
+        }
+
+        *ret = TAKE_PTR(urls);
+        return invalid;
+}
+
+char *endpoints_separator(const char *text) {
+        Entry first = {}, second;
+
+        if (!next_entry(text, &first))
+                return NULL;
+        second = first;
+        if (!next_entry(text, &second) || first.end + strspn(text + first.end, SEPARATORS) != second.start)
+                return NULL;
+        return strndup(text + first.end, second.start - first.end);
+}
+
+int endpoints_append(char **text, const char *url, const char *separator) {
+        _cleanup_free_ char *own = endpoints_separator(*text);
+        const char *old = *text, *newline = strstr(old, "\r\n") ? "\r\n" : "\n";
+        Entry last = {};
+        size_t at;
+        char *longer;
+
+        assert(strncmp(url, SCHEME, strlen(SCHEME)) == 0);
+
+        while (next_entry(old, &last))
+                ;
+        if (own)
+                separator = own;
+        else if (streq(separator, "\n") || strchr(old, '#'))
+                separator = newline;
+
+        if (last.end == 0) {
+                bool open_line = *old && old[strlen(old) - 1] != '\n';
+
+                longer = format("%s%s%s%s", old, open_line ? newline : "", url, newline);
+        } else {
+                if (!memmem(old + last.start, last.end - last.start, "://", 3))
+                        url += strlen(SCHEME);
+                at = last.end;
+                /* A comment stays with the entry of its line. */
+                if (strchr(separator, '\n') && old[at + strspn(old + at, BLANKS)] == '#')
+                        at += strcspn(old + at, "\r\n");
+                longer = format("%.*s%s%s%s", (int) at, old, separator, url, old + at);
+        }
+        if (!longer)
+                return -ENOMEM;
+
+        free(*text);
+        *text = longer;
+        return 0;
+}
+
+/* Widens an entry by the separator that goes with it: the one behind it, or for the last entry the one before it. */
+static Entry with_separator(const char *text, Entry e, size_t previous_end) {
+        size_t behind = e.end + strspn(text + e.end, SEPARATORS), before = e.start;
+
+        if (text[behind] != '\0' && text[behind] != '#')
+                return (Entry){ e.start, behind };
+        while (before > previous_end && strchr(SEPARATORS, text[before - 1]))
+                before--;
+        if (previous_end > 0 && before == previous_end)
+                return (Entry){ before, e.end };
+        return (Entry){ e.start, behind };
+}
+
+int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userdata), const void *userdata) {
+        size_t previous_end = 0;
+
+        for (Entry e = {}; next_entry(text, &e);) {
+                _cleanup_free_ char *url = NULL;
+                int r = entry_url(text, &e, &url);
+
+                if (r == -ENOMEM)
+                        return r;
+                if (r < 0 || !drop(url, userdata)) {
+                        previous_end = e.end;
+                        continue;
+                }
+                e = with_separator(text, e, previous_end);
+                memmove(text + e.start, text + e.end, strlen(text + e.end) + 1);
+                e.end = e.start;
+        }
+        return 0;
+}
