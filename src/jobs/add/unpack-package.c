@@ -12,6 +12,7 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
+#include "shared-settings.h"
 #include "deephaven/package.h"
 
 static int deliver(Work *w, Host *h, char **reterr) {
@@ -39,25 +40,13 @@ static unsigned place_in_package(Work *w, const Host *node) {
         return place;
 }
 
-/* With the settings of a member that have to be equal on all. Caller frees. */
-static json_t *values_for_new(Work *w, const Host *h) {
-        _cleanup_free_ char *cluster = work_initial_cluster(w, h);
-        json_t *values = json_deep_copy(w->shared_settings) ?: json_object();
-
-        if (!cluster || json_object_set_new(values, "name", json_string(h->name)) < 0 ||
-            json_object_set_new(values, "initial-cluster", json_string(cluster)) < 0 ||
-            json_object_set_new(values, "initial-cluster-state", json_string("existing")) < 0) {
-                json_decref(values);
-                return NULL;
-        }
-        return values;
-}
-
 static int unpack_on_host(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *number = format("%u", place_in_package(w, h));
+        _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
 
         return host_change(h->client, HOST_METHOD(Unpack), w->job, step_unpack.name,
-                           json_pack("{ss* so}", "number", number, "values", values_for_new(w, h)),
+                           json_pack("{ss s{ss ss ss} so}", "number", number, "values", "name", h->name,
+                                     "initial-cluster", cluster, "initial-cluster-state", "existing", "settings",
+                                     json_deep_copy(w->shared_settings)),
                            w->config->step_timeout_usec, reterr);
 }
 
@@ -100,7 +89,20 @@ static int prepare_host(Work *w, Host *h, char **reterr) {
 }
 
 static int unpack_apply(void *world, char **reterr) {
-        return on_hosts(world, NULL, prepare_host, reterr);
+        Work *w = world;
+        const Host *source = settings_source(w);
+        int r;
+
+        if (!source)
+                return fail(reterr, -EUCLEAN, "no member's %s can be read; see: dhetcd doctor", DH_ETCD_CONFIG);
+        json_decref(TAKE_PTR(w->shared_settings));
+        r = host_settings(source->client, w->job, CALL_TIMEOUT, &w->shared_settings, reterr);
+        if (r < 0)
+                return r;
+
+        r = on_hosts(w, NULL, prepare_host, reterr);
+        json_decref(TAKE_PTR(w->shared_settings));
+        return r;
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
+#include "jobs/add/shared-settings.h"
 #include "jobs/cluster/alarm.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/data-check.h"
@@ -327,54 +328,6 @@ static int check_admin(const Host *h, const Host *own, char **reterr) {
                     h->address, there->name, there->uid, there->gid, here->name, here->uid, here->gid);
 }
 
-/* Returns whether the value is etcd's default, which a new node need not be given. */
-static bool is_default(const char *key, const char *value) {
-        static const char *const defaults[][2] = {
-                { "heartbeat-interval", "100" },
-                { "election-timeout", "1000" },
-                { "quota-backend-bytes", "0" },
-                { "auto-compaction-mode", "periodic" },
-                { "auto-compaction-retention", "0" },
-                { "max-request-bytes", "1572864" },
-                { "max-txn-ops", "128" },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(defaults); i++)
-                if (streq(defaults[i][0], key))
-                        return streq(defaults[i][1], value);
-        return false;
-}
-
-/* What has to be equal on all members the new node takes from them. */
-static int adopt_settings(Work *w, const Host *h) {
-        const json_t *settings = h->facts.config.settings;
-        _cleanup_strv_ char **reported = NULL;
-        _cleanup_free_ char *list = NULL;
-        const char *key;
-        json_t *value;
-
-        if (w->shared_settings) {
-                if (!json_equal(w->shared_settings, settings))
-                        work_event(
-                                w, EVENT_WARNING, LOG_WARNING, h,
-                                "%s: heartbeat, election timeout, quota or compaction in %s are not those of the other "
-                                "members. The new node gets theirs",
-                                h->address, DH_ETCD_CONFIG);
-                return 0;
-        }
-        w->shared_settings = json_deep_copy(settings) ?: json_object();
-        json_object_foreach (w->shared_settings, key, value) {
-                _cleanup_free_ char *one = format("%s %s", key, json_string_value(value));
-
-                if (!is_default(key, json_string_value(value)) && (!one || strv_append(&reported, one) < 0))
-                        return -ENOMEM;
-        }
-        list = strv_join(reported, ", ");
-        if (reported && list)
-                work_event(w, EVENT_WARNING, LOG_NOTICE, h, "The new node takes over from the members: %s", list);
-        return 0;
-}
-
 static int check_planned_host(Work *w, Host *h, uint64_t db_size, char **reterr) {
         int r = needs_admin_user(w, h) ? check_admin(h, work_this_host(w), reterr) : 0;
 
@@ -382,7 +335,7 @@ static int check_planned_host(Work *w, Host *h, uint64_t db_size, char **reterr)
                 r = preflight_member(w, h, &h->facts, reterr);
         if (r >= 0 && h->joins > 0)
                 r = preflight_new(w, h->address, &h->facts, db_size, reterr);
-        return r < 0 || !host_is_member(h) ? r : adopt_settings(w, h);
+        return r;
 }
 
 /* What is wrong with any of them is said at once; one that has not answered was named by the first question. */
@@ -396,6 +349,8 @@ static int check_hosts(Work *w, uint64_t db_size, char **reterr) {
 
                 r = fail_also(reterr, r, k, why);
         }
+        if (r >= 0)
+                r = settings_announce(w, reterr);
         return r < 0 ? r : on_hosts(w, NULL, preflight_connect, reterr); /* a host that is off is called that first */
 }
 

@@ -117,7 +117,8 @@ class OwnSettings(EditedHostCase):
             self.assertIn(line + "\n", new)
         self.assertRegex(new, "auto-compaction-mode: ['\"]?revision")
         self.assertRegex(new, "auto-compaction-retention: ['\"]1000['\"]")
-        self.assertNotIn("snapshot-count: 5000", new)
+        self.assertIn("snapshot-count: 5000\n", new)
+        self.assertIn("metrics: extensive\n", new)
         told = " ".join(line["MESSAGE"] for line in self.journal(self.newest_job()["job"]))
         self.assertIn("quota-backend-bytes", told)
 

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "shared-settings.h"
+
+#include "basic/error.h"
+#include "deephaven/yaml/config-settings.h"
+
+Host *settings_source(const Work *w) {
+        size_t most = 0;
+        Host *source = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                size_t agreeing = 0;
+
+                if (!json_is_object(h->facts.config.all_settings))
+                        continue;
+                FOREACH_HOST (other, w, HOSTS_MEMBERS)
+                        agreeing += json_equal(h->facts.config.all_settings, other->facts.config.all_settings);
+                if (agreeing > most || (agreeing == most && h->this_host)) {
+                        most = agreeing;
+                        source = h;
+                }
+        }
+        return source;
+}
+
+int settings_announce(Work *w, char **reterr) {
+        const Host *source = settings_source(w);
+        _cleanup_strv_ char **lines = NULL;
+        _cleanup_free_ char *list = NULL;
+        const char *key;
+        json_t *value;
+
+        if (!source) /* the check of the members' config.yaml says why */
+                return 0;
+        if (source->facts.config.settings_error)
+                return fail(reterr, -EUCLEAN, "%s: the new nodes cannot take over this member's settings: %s",
+                            source->address, source->facts.config.settings_error);
+
+        json_object_foreach ((json_t *) source->facts.config.all_settings, key, value) {
+                _cleanup_free_ char *line = NULL;
+
+                if (config_setting_is_trust(key)) /* each node has its own */
+                        continue;
+                line = format("%s %s", key, json_string_value(value) ?: "?");
+                if (!line || strv_append(&lines, line) < 0)
+                        return -ENOMEM;
+        }
+        if (!lines)
+                return 0;
+
+        strv_sort(lines);
+        list = strv_join(lines, ", ");
+        if (!list)
+                return -ENOMEM;
+        work_event(w, EVENT_WARNING, LOG_NOTICE, source, "The new node takes over from the members: %s", list);
+        return 0;
+}
