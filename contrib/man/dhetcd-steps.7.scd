@@ -67,8 +67,7 @@ journal names it.
 
 *unpack*: "scp", "config_packager.sh etcd unpackage-server N", "unpackage-client"
 	Sends the package to every host, and unpacks it on the new nodes. There _initial-cluster_ lists the members and the new nodes up to this one, with
-	_initial-cluster-state: existing_, and heartbeat, election timeout, quota, auto-compaction and request limits are those of the
-	members. The data directory must be empty; with *--move-data-aside* one that is not is renamed. On the members *finish* is tried on
+	_initial-cluster-state: existing_, and the settings are those of the members: see SETTINGS. The data directory must be empty; with *--move-data-aside* one that is not is renamed. On the members *finish* is tried on
 	copies. Undo: the new node's old files.
 
 *add-learner*: "etcdctl.sh member add etcd-N --peer-urls=… --learner"
@@ -122,9 +121,34 @@ nothing when it becomes unreachable meanwhile.
 
 # REPLACING A MEMBER
 
-*dhetcd replace* has the steps of an addition. A member that is dead is removed before *add-learner*, by *remove-dead*: beside it etcd refuses
-additions. Should it run again by then, it stays, and the job is rolled back. One that is alive is removed after *promote*, by
-*remove-member* and *remove-stop*, as above.
+*dhetcd replace* has the steps of an addition, with *unpack* before *trust-new-ca*. A member that is alive is removed after *promote*, by
+*remove-member* and *remove-stop*, as above. A member that is dead is removed before *add-learner*, by *remove-dead*: beside it etcd refuses
+additions. Should it run again by then, it stays, and the job is rolled back.
+
+With four members and a new CA, *remove-dead-early* removes the dead one before *trust-new-ca*: while it counts, the quorum is three, and
+each restart of a living member would stop all writes. A dead member is never added again, so a job that goes back after either step has *failed*.
+
+# OUTAGES
+
+The cluster takes no writes while a voter restarts that the quorum needs: one of one or two voters, or one of the two living voters of three.
+*dhetcd plan* computes that from the voters that will be alive at each restart. The job counts them again right before the restart, logs an
+outage with _DHETCD_PHASE=outage_, and keeps each restart in its record, from which the report has it.
+
+If a restart would cost the quorum only because another voter has stopped answering, the job waits 15 seconds for that voter, and then fails
+the step without restarting.
+
+# SETTINGS
+
+A new node gets every key of the members' _config.yaml_, also within the two TLS sections, and loses the generated keys that the members lack.
+*dhetcd plan* lists those that are not etcd's default. Where members differ, the settings that most of them have count. These keys are a member's
+own, and stay as they were generated: _name_, _data-dir_, _wal-dir_, _force-new-cluster_, all that end in _-urls_ or _-instance-id_ or begin with
+_initial-cluster_ or _discovery_, and the paths of its certificates, keys and trusted CAs. In the paths of _log-outputs_, a member's name,
+address and host name become the new node's; the directory must exist there.
+
+The files that settings name go with them: the keys of _auth-token: jwt_, and each key that ends in _-file_; 8 files and 640 KiB at most. A
+file gets the same path if that lies below _/etc/etcd/dh/latest_ and is free, and is used in its place if the node has the same file outside
+of _/etc/etcd/dh_. Otherwise it becomes _/etc/etcd/dh/latest/shared.KEY_. It belongs to etcd, with mode 0600, and an undo removes it. Only
+the first 12 digits of its SHA-256 are ever shown. A file that the user etcd cannot read by owner, group and mode is refused.
 
 # SEVERAL NODES
 

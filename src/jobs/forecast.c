@@ -2,6 +2,9 @@
 
 #include "forecast.h"
 
+#include "jobs/cluster/cluster.h"
+#include "jobs/remove/remove.h"
+
 #define RESTART_SECONDS 4U /* stopped, started, rejoined: measured 2 to 4 */
 #define OUTAGE_SECONDS 2U  /* … of which it answers nobody */
 
@@ -14,22 +17,44 @@ static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
         return list;
 }
 
-/* A cluster of one or two has no member to spare: while one restarts, nobody may write. Three or more go on, one member
- * at a time. New nodes are restarted when all of them vote. */
-static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
-        size_t voters = work_members(w) + (f->restarts & CHANGES_NEW ? strv_length(w->request->nodes) : 0),
-               restarted = 0;
+static bool is_restarted(const Step *s, const StepForecast *f, const Host *h) {
+        return work_concerns(s, f->restarts, h) && !((f->restarts & CHANGES_NEW) && host_leaves(h));
+}
+
+static json_t *restarted_hosts(Work *w, const Step *s, const StepForecast *f) {
+        json_t *list = json_array();
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                restarted += work_concerns(s, f->restarts, h);
-        return voters <= 2 ? (unsigned) restarted * OUTAGE_SECONDS : 0;
+                if (is_restarted(s, f, h))
+                        (void) json_array_append_new(list, json_string(h->address));
+        return list;
+}
+
+/* While a voter restarts that the quorum needs, nobody can write. Members are restarted before the first promotion,
+ * when a dead member may still count; with the new nodes at the end, when the member that is replaced has left. */
+static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
+        const Host *old = work_old_member(w);
+        size_t alive, voters, restarted = 0;
+
+        if (f->restarts == 0)
+                return 0;
+        if (f->restarts & CHANGES_NEW)
+                voters = alive = work_members_after(w);
+        else {
+                voters = alive = work_members(w);
+                if (old && !host_is_member(old) && !replace_removes_early(w))
+                        voters++;
+        }
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                restarted += is_restarted(s, f, h);
+        return restart_stops_writes(voters, alive) ? (unsigned) restarted * OUTAGE_SECONDS : 0;
 }
 
 static unsigned seconds_of(Work *w, const Step *s, const StepForecast *f) {
         unsigned seconds = f->seconds > 0 ? f->seconds : 1;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (work_concerns(s, f->restarts, h) && !f->perhaps)
+                if (is_restarted(s, f, h) && !f->perhaps)
                         seconds += RESTART_SECONDS;
         return seconds;
 }
@@ -53,8 +78,8 @@ static json_t *forecast_step(Work *w, size_t i) {
         return json_pack("{si ss ss ss? so sb sb so sb ss? si si ss? sb}", "index", (int) i + 1, "step", s->name,
                          "title", s->title, "node", s->node > 0 ? w->request->nodes[s->node - 1] : NULL, "hosts",
                          hosts_of_step(w, s, s->changes | s->asks), "changes", (int) (s->changes != 0 || s->undoes),
-                         "skipped", (int) f.skipped, "restarts", hosts_of_step(w, s, f.restarts), "perhaps",
-                         (int) f.perhaps, "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
+                         "skipped", (int) f.skipped, "restarts", restarted_hosts(w, s, &f), "perhaps", (int) f.perhaps,
+                         "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
                          (int) outage_of(w, s, &f), "rollback", s->undoes, "point_of_no_return",
                          (int) s->point_of_no_return);
 }

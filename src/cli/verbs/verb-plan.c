@@ -112,10 +112,14 @@ static void print_totals(const json_t *v) {
         json_int_t most = outage_at_most(json_object_get(v, "steps"));
 
         printf("\nAbout %lld s for all of it; ", (long long) json_get_integer(v, "seconds", 0));
-        if (outage > 0)
-                printf("the cluster answers nobody for about %lld s.\n", (long long) outage);
+        if (outage > 0 && most > outage)
+                printf("the cluster takes no writes for about %lld s, or %lld s if the generator makes a new CA.\n",
+                       (long long) outage, (long long) most);
+        else if (outage > 0)
+                printf("the cluster takes no writes for about %lld s.\n", (long long) outage);
         else if (most > 0)
-                printf("no outage is expected, %lld s at most.\n", (long long) most);
+                printf("if the generator makes a new CA, the cluster takes no writes for about %lld s.\n",
+                       (long long) most);
         else
                 puts("no outage is expected.");
         printf("Afterwards: %lld voting members.\n", (long long) json_get_integer(v, "members_after", 0));

@@ -62,6 +62,11 @@ int cluster_forget_probe(Work *w, char **reterr) _must_check_;
  * too; and no other. */
 int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, char **reterr) _must_check_;
 
+/* Whether the cluster lacks a quorum while one of its living voters restarts. Dead ones count among `voters`. */
+static inline bool restart_stops_writes(size_t voters, size_t alive) {
+        return alive <= voters / 2 + 1;
+}
+
 /* Restarts those of the members for which `wanted` says so, one at a time, the leader last and, where there are other
  * voters, only after it has handed over; each has rejoined the cluster before the next is restarted. `step` names the
  * calls. */

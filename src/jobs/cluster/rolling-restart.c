@@ -11,27 +11,109 @@
 /* An earlier etcd would start the election while it still replays old changes of its member list. */
 #define EARLY_ELECTION_SINCE "3.5"
 
+/* The voters right before a restart. */
+typedef struct Voters {
+        const Host *restarting;
+        uint64_t cluster_id;
+        size_t members; /* learners too */
+        size_t listed;  /* dead ones too */
+        size_t alive;   /* the restarting one too; counted only as far as the quorum needs them */
+} Voters;
+
+/* Fails if the restart would cost the quorum only because a voter that the job counts on does not answer. */
+static int count_voters(Work *w, void *userdata, char **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        const Host *silent = NULL;
+        Voters *v = userdata;
+        size_t expected = 1;
+        int r;
+
+        r = cluster_members(w, &members, reterr);
+        if (r < 0)
+                return r;
+        *v = (Voters){
+                .restarting = v->restarting, .cluster_id = members->cluster_id, .members = members->n, .alive = 1
+        };
+        for (size_t i = 0; i < members->n; i++)
+                v->listed += !members->items[i].learner;
+
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
+                _cleanup_(etcd_status_done) EtcdStatus status = {};
+
+                if (h == v->restarting || !restart_stops_writes(v->listed, v->alive))
+                        continue;
+                expected++;
+                r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL);
+                if (r == -ECANCELED)
+                        return r;
+                if (r >= 0 && status.leader != 0)
+                        v->alive++;
+                else
+                        silent = h;
+        }
+        if (silent && restart_stops_writes(v->listed, v->alive) && !restart_stops_writes(v->listed, expected))
+                return fail(
+                        reterr, -EHOSTDOWN,
+                        "%s is not restarted, since the quorum needs it while %s does not answer; see: dhetcd cluster",
+                        v->restarting->address, silent->address);
+        return 0;
+}
+
+/* Adds the restart to the note "restarts" of the job's log, or with `ended` completes its entry. The report has it from
+ * there when the journal is long rotated. */
+static int note_restart(Work *w, const char *step, const Voters *v, bool ended, char **reterr) {
+        _cleanup_json_ json_t *restarts = json_deep_copy(txn_recall(w->transaction, "restarts")) ?: json_array();
+        json_int_t now = (json_int_t) now_real();
+        int r;
+
+        if (ended)
+                r = json_object_set_new(json_array_get(restarts, json_array_size(restarts) - 1), "until_usec",
+                                        json_integer(now));
+        else
+                r = json_array_append_new(restarts,
+                                          json_pack("{ss ss sI sn sI sb}", "host", v->restarting->address, "step", step,
+                                                    "from_usec", now, "until_usec", "voters", (json_int_t) v->listed,
+                                                    "outage", (int) restart_stops_writes(v->listed, v->alive)));
+        if (r < 0)
+                return -ENOMEM;
+        return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
+}
+
 /* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if this is the only member and can be told to elect
  * itself. NULL otherwise, and where that cannot be found out: the restart is then merely slower. Caller frees. */
-static json_t *ids_if_alone(Work *w, const Host *h) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+static json_t *ids_if_alone(Work *w, const Host *h, const Voters *voters) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 
-        if (work_members(w) > 1 || cluster_members(w, &members, NULL) < 0 || members->n > 1)
+        if (voters->members > 1)
                 return NULL;
         if (etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL) < 0 ||
             strverscmp(status.version, EARLY_ELECTION_SINCE) < 0)
                 return NULL;
-        return json_pack("{so so}", "cluster", json_sprintf("%" PRIx64, members->cluster_id), "member",
+        return json_pack("{so so}", "cluster", json_sprintf("%" PRIx64, voters->cluster_id), "member",
                          json_sprintf("%" PRIx64, h->member_id));
 }
 
 /* RestartUnit on one host, and proof that it has rejoined the cluster. */
 static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
-        uint64_t begun = now_boot();
-        json_t *request = json_pack("{ss so*}", "verb", "restart", "alone", ids_if_alone(w, h));
+        Voters voters = { .restarting = h };
+        json_t *request;
+        uint64_t begun;
         int r;
 
+        r = cluster_persist(w, count_voters, &voters, reterr);
+        if (r < 0)
+                return r;
+        r = note_restart(w, step, &voters, /* ended= */ false, reterr);
+        if (r < 0)
+                return r;
+        if (restart_stops_writes(voters.listed, voters.alive))
+                work_progress_of(w, h, &(Progress){ .phase = "outage" },
+                                 "the cluster takes no writes while %s restarts: its quorum is %zu of %zu, and leaves "
+                                 "no living voter to spare",
+                                 h->address, voters.listed / 2 + 1, voters.listed);
+
+        begun = now_boot();
+        request = json_pack("{ss so*}", "verb", "restart", "alone", ids_if_alone(w, h, &voters));
         work_progress_of(w, h, &(Progress){ .phase = "restarting", .unit = DH_ETCD_UNIT }, "restarting %s on %s",
                          DH_ETCD_UNIT, h->address);
         etcd_client_disconnect(w->etcd); /* else it takes a second longer to stop */
@@ -45,7 +127,7 @@ static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
         work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
                          "%s rejoined the cluster after %.1f s", h->address,
                          (double) (now_boot() - begun) / USEC_PER_SEC);
-        return 0;
+        return note_restart(w, step, &voters, /* ended= */ true, reterr);
 }
 
 /* Another voter that is in quorum now. */

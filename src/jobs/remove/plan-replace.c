@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* A new node in the place of a member. One that is alive leaves last, so that the cluster never has fewer members than
- * before. One that is dead leaves first: beside it etcd refuses additions, and without it no more is lost than was. */
+ * before. One that is dead leaves first: beside it etcd refuses additions, and without it no more is lost than was.
+ * It is never added again, so it leaves as late as possible: before the restarts for a new CA only where that saves
+ * the quorum, and in any case after the vendor's scripts have made the new node's files. */
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
@@ -18,8 +20,9 @@ static const Step *const steps[] = {
         &step_lock,
         &step_backup,
         &step_generate,
-        &step_trust_new_ca,
         &step_unpack,
+        &step_remove_dead_early,
+        &step_trust_new_ca,
         &step_remove_dead,   /* never undone */
         &step_add_learner,
         &step_start,
@@ -46,6 +49,8 @@ static int remove_dead_check(void *world, char **reterr) {
 
         if (host_is_member(old))
                 return skip_step(reterr, "it is alive, and leaves once the new node votes");
+        if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0))
+                return skip_step(reterr, "it has left before the members were restarted");
         r = old->client_url ? etcd_status(w->etcd, old->client_url, ETCD_TIMEOUT, &s, NULL) : -ENOENT;
         if (r == -ECANCELED)
                 return r;
@@ -55,6 +60,11 @@ static int remove_dead_check(void *world, char **reterr) {
                            "%s was dead, and runs again. Where it is to be replaced all the same: dhetcd replace %s %s",
                            old->address, old->address, w->request->nodes[0])
                     : 1;
+}
+
+static void remove_dead_foresee(void *world, StepForecast *f) {
+        f->skipped = host_is_member(work_old_member(world));
+        f->why = f->skipped ? "it is alive, and leaves once the new node votes" : NULL;
 }
 
 static int remove_dead_apply(void *world, char **reterr) {
@@ -72,17 +82,65 @@ const Step step_remove_dead = {
         .title = "Removing the member that is dead from the cluster",
         .asks = CHANGES_MEMBERS,
         .undoes = "a dead member is not added again",
+        .foresee = remove_dead_foresee,
         .check = remove_dead_check,
         .apply = remove_dead_apply,
 };
 
-char *replace_missing(Work *w) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const Host *old = work_old_member(w);
+/* ---- before the restarts ---- */
 
-        if (w->request->kind != JOB_REPLACE || !work_was_begun(w, &step_remove_dead, 0) ||
-            (cluster_members(w, &members, NULL) >= 0 && etcd_members_find_id(members, old->member_id)))
+#define NO_QUORUM_SAVED "no dead member would cost the quorum during the restarts"
+
+bool replace_removes_early(const Work *w) {
+        size_t alive = work_members(w);
+
+        if (w->request->kind != JOB_REPLACE || host_is_member(work_old_member(w)))
+                return false;
+        return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
+}
+
+static int remove_dead_early_check(void *world, char **reterr) {
+        int r;
+
+        if (!replace_removes_early(world))
+                return skip_step(reterr, NO_QUORUM_SAVED);
+        r = step_trust_new_ca.check(world, reterr);
+        if (r <= 0)
+                return r;
+        return remove_dead_check(world, reterr);
+}
+
+static void remove_dead_early_foresee(void *world, StepForecast *f) {
+        f->skipped = !replace_removes_early(world);
+        f->why = f->skipped ? NO_QUORUM_SAVED
+                            : "only with a new CA: while the dead member counts, each restart would cost the quorum";
+}
+
+const Step step_remove_dead_early = {
+        .name = "remove-dead-early",
+        .title = "Removing the dead member before the restarts",
+        .asks = CHANGES_MEMBERS,
+        .undoes = "a dead member is not added again",
+        .foresee = remove_dead_early_foresee,
+        .check = remove_dead_early_check,
+        .apply = remove_dead_apply,
+};
+
+/* ---- after a rollback ---- */
+
+bool replace_removed_dead(Work *w) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+
+        if (w->request->kind != JOB_REPLACE)
+                return false;
+        if (!work_was_begun(w, &step_remove_dead_early, 0) && !work_was_begun(w, &step_remove_dead, 0))
+                return false;
+        return cluster_members(w, &members, NULL) < 0 || !etcd_members_find_id(members, work_old_member(w)->member_id);
+}
+
+char *replace_missing(Work *w) {
+        if (!replace_removed_dead(w))
                 return NULL;
         return format("the dead member %s was removed from the cluster, and no new one added. Add one: dhetcd add NODE",
-                      old->address);
+                      work_old_member(w)->address);
 }

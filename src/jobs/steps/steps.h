@@ -26,4 +26,4 @@ extern const Step step_repair_probe, step_repair_lock, step_repair_config, step_
 extern const Step step_install, step_install_again;
 
 extern const Step step_remove_probe, step_remove_lock, step_remove_member, step_remove_stop, step_remove_verify,
-        step_remove_dead;
+        step_remove_dead, step_remove_dead_early;

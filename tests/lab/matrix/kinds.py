@@ -141,8 +141,8 @@ class Taken(Addition):
 
 KINDS = {"": Addition(), "pair": Pair(), "taken": Taken(), "daemon": daemon.Daemon(), "rescue": rescue.Rescue(),
          "rescue-snapshot": rescue.FromSnapshot(), "stuck": stuck.Stuck(), "repair": repair.Repair(),
-         "remove": leaving.Removal(), "replace": leaving.Replacement()}
-OTHERS = ("rescue", "rescue-snapshot", "stuck", "repair", "remove", "replace")  # which need labs of their own
+         "remove": leaving.Removal(), "replace": leaving.Replacement(), "replace-dead": leaving.DeadReplacement()}
+OTHERS = ("rescue", "rescue-snapshot", "stuck", "repair", "remove", "replace", "replace-dead")  # with labs of their own
 FAULTS = (*faults.FAULTS, *(f for f in daemon.Daemon.faults if f not in faults.FAULTS))
 SHAPES = {name: make for kind in KINDS.values() for name, make in kind.shapes.items()}
 

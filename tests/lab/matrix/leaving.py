@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """A member leaves the cluster: removed, or with a new node in its place. Either it is out everywhere then, or all is as it was."""
 
+from dhlab import fingerprint
+
 from . import faults, jobs, oracle, points
 from .bench import Site
 from .oracle import need
@@ -78,7 +80,55 @@ class Removal:
 
 class Replacement(Removal):
     kind, adds, steps = "replace", 1, points.ADDITION
-    never = ("remove-dead", *points.ONLY_NEW_CA, *points.ONLY_RESTARTING)
+    never = ("remove-dead", "remove-dead-early", *points.ONLY_NEW_CA, *points.ONLY_RESTARTING)
+
+
+class WithDead(Site):
+    """Of four members dh3 is to die, and dh5 takes its place; the generator makes a new CA."""
+
+    def __init__(self, name):
+        super().__init__(name, faults.Roles("dh1", "dh2", "dh5"), 5, ca="new")
+        self.old = self.host("dh3")
+
+
+class DeadReplacement(Replacement):
+    """The dead member leaves before the restarts, and is not added again: a job that goes back after that has failed."""
+
+    faults, uses_up = ("kill-worker", "power-job"), True
+    kind, step = "replace", "remove-dead-early"
+
+    def __init__(self):
+        self.shapes = {"replace-dead": WithDead}
+
+    def declared(self, lab):
+        return [p for p in points.declared(lab, self.kind) if points.step_of(p) == self.step]
+
+    def shape(self, point, new_ca=False):
+        return "replace-dead"
+
+    def ends(self, point, fault):
+        return {"failed" if point.endswith(".applied") else "rolled-back"}
+
+    def begin(self, lab, point, fault):
+        lab.cut_power(lab.old.name)
+        return super().begin(lab, point, fault)
+
+    def check(self, bench, job, writer, point, fault):
+        lab, before = bench.lab, bench.before
+        alive = [h for h in lab.hosts if h is not lab.old]
+        ended = oracle.job_of(lab, job)
+        gone = {m for m in before.members if lab.old.address in m[2][0]} if ended["state"] == "failed" else set()
+        need(oracle.members(lab) == before.members - gone, f"it is {ended['state']}: {oracle.members(lab)}")
+        need(("and no new one added" in ended["text"]) == bool(gone), f"the job says: {ended['text']}")
+        for host in alive:
+            now = lab.fingerprint(host.name)
+            now.pop("sha256")
+            changes = fingerprint.undone(before.hosts[host.name], now)
+            need(not changes, f"{host.name} is not what it was: " + "; ".join(changes))
+        oracle.check_host_records(lab, job, ended["state"], alive)
+        oracle.check_data(lab, before, writer, 2, fault)
+        oracle.check_nothing_left(lab, alive)
+        return ended["state"]
 
 
 def check_left(lab, before):
