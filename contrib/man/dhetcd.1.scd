@@ -183,8 +183,8 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 
 *report* _JOB_
 	Write all that is known of a job to standard output, as one HTML page that needs no other file and runs no script: the
-	result, a timeline of its steps, of what was done on each host, of restarts, of when the cluster took no writes (one of at most two voters
-	restarted) and of how far the learner was behind, every
+	result, a timeline of its steps, of what was done on each host, of restarts, of when the cluster took no writes (a voter restarted that the
+	quorum needed) and of how far the learner was behind, every
 	step with its hosts and hashes, what *show* has of files, and the lines of the journal. *--json=* gives the same as data. Who may not read the
 	journal gets the job's record alone. Redirect it: *dhetcd report* _JOB_ > _FILE_.html
 

@@ -217,6 +217,35 @@ static void draw_axis(const Chart *c, double top) {
         }
 }
 
+/* Explains the colours that the picture has. */
+static void write_legend(FILE *f, const char *picture) {
+        static const char *const meanings[][2] = {
+                { "done", "step done" },
+                { "running", "step running" },
+                { "skipped", "step skipped" },
+                { "failed", "step failed" },
+                { "undoing", "being undone" },
+                { "undone", "undo" },
+                { "event", "journal line of a host" },
+                { "restart", "etcd restarts" },
+                { "gap", "no writes" },
+                { "lag", "entries that the new node is behind" },
+        };
+
+        fputs("<p class=\"legend\">", f);
+        for (size_t i = 0; i < ELEMENTSOF(meanings); i++) {
+                char attribute[32];
+
+                (void) snprintf(attribute, sizeof(attribute), " class=\"%s\"", meanings[i][0]);
+                if (strstr(picture, attribute))
+                        fprintf(f,
+                                "<span><svg viewBox=\"0 0 14 9\" aria-hidden=\"true\"><path%s "
+                                "d=\"%s\"/></svg>%s</span> ",
+                                attribute, streq(meanings[i][0], "lag") ? "M0 1L14 8" : "M0 0H14V9H0Z", meanings[i][1]);
+        }
+        fputs("</p>\n", f);
+}
+
 void report_svg(FILE *f, const json_t *data) {
         const json_t *steps = json_object_get(json_object_get(data, "job"), "steps");
         const json_t *lines = json_object_get(data, "lines");
@@ -245,4 +274,5 @@ void report_svg(FILE *f, const json_t *data) {
                 "<div class=\"wide\"><svg viewBox=\"0 0 %.0f %.0f\" role=\"img\" "
                 "aria-label=\"Timeline\">\n%s</svg></div>\n",
                 LEFT + WIDTH + 40, c.y + 8, body);
+        write_legend(f, body);
 }

@@ -29,7 +29,8 @@ static const char head[] =
         "svg { width: 100%; height: auto; font: 11px system-ui, sans-serif }\n"
         "svg text { fill: currentColor } .label, .note { text-anchor: end } .tick { text-anchor: middle }\n"
         ".head { font-weight: bold } .note { opacity: .7 } .grid { stroke: #8884 }\n"
-        ".event { fill: #5b8def } .restart { fill: #b3261e } .gap { fill: #b3261e }\n"
+        ".event { fill: #5b8def } .restart { fill: #8a3ffc } .gap { fill: #b3261e }\n"
+        ".legend svg { width: 1.4em; height: .9em; margin: 0 .3em 0 1em } .legend span { white-space: nowrap }\n"
         ".lag { fill: none; stroke: #2160b0; stroke-width: 1.5 }\n"
         ".p0, .p1, .p2, .p3 { color: #c5352c } .p4 { color: #b26a00 } .p5 { font-weight: bold } .p7 { opacity: .6 }\n"
         "</style>\n";
@@ -207,7 +208,7 @@ static void write_gaps(FILE *f, const json_t *gaps) {
         span_to_string(sum > 0 ? (uint64_t) sum : 0, span);
         if (sum > 0)
                 fprintf(f,
-                        "<p>While one of at most two voters restarted, the cluster took no writes: %s, in %zu "
+                        "<p>While a voter restarted that the quorum needed, the cluster took no writes: %s, in %zu "
                         "part%s, at most.</p>\n",
                         span, json_array_size(gaps), json_array_size(gaps) == 1 ? "" : "s");
         else

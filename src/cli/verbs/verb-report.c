@@ -7,15 +7,34 @@
 #include "cli/journal-follow.h"
 #include "cli/report/report.h"
 
+/* A vendor's script may print in any encoding. A line that is not UTF-8 is read as Latin-1. */
+static json_t *message_to_json(const char *message) {
+        json_t *string = json_string(message);
+        _cleanup_free_ char *converted = NULL;
+        size_t n = 0;
+
+        if (string)
+                return string;
+        converted = malloc(2 * strlen(message));
+        if (!converted)
+                return NULL;
+        for (const unsigned char *p = (const unsigned char *) message; *p; p++) {
+                if (*p >= 0x80)
+                        converted[n++] = (char) (0xc0 | *p >> 6);
+                converted[n++] = (char) (*p >= 0x80 ? 0x80 | (*p & 0x3f) : *p);
+        }
+        return json_stringn(converted, n);
+}
+
 static void collect_line(void *userdata, const JournalLine *l) {
-        json_t *line = json_pack("{sI si ss ss? ss? ss? ss? ss? ss?}", "usec", (json_int_t) l->usec, "priority",
-                                 l->priority, "message", l->message, "host", l->host, "node", l->node, "step", l->step,
-                                 "phase", l->phase, "unit", l->unit, "what", l->what);
+        json_t *line = json_pack("{sI si so ss? ss? ss? ss? ss? ss?}", "usec", (json_int_t) l->usec, "priority",
+                                 l->priority, "message", message_to_json(l->message), "host", l->host, "node", l->node,
+                                 "step", l->step, "phase", l->phase, "unit", l->unit, "what", l->what);
 
         if (line && l->what)
                 (void) json_object_update_new(line, json_pack("{sI sI sI}", "done", (json_int_t) l->done, "total",
                                                               (json_int_t) l->total, "rate", (json_int_t) l->rate));
-        if (line) /* not, where it is no UTF-8 */
+        if (line)
                 (void) json_array_append_new(userdata, line);
 }
 

@@ -30,6 +30,12 @@ static int note_members(Work *w, char **reterr) {
 }
 
 static int ask_changes(Work *w, Host *h, char **reterr) {
+        /* The step takes no snapshot of a host that has left the cluster. */
+        if (!work_changes(&step_unlock, h)) {
+                int r = snapshot_host(w, h, reterr);
+                if (r < 0)
+                        return r;
+        }
         return host_changes(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &h->changes, reterr);
 }
 
