@@ -49,9 +49,33 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	The vendor's page from its first step to its last, as one job: *cnf add*, *install* up to the expected failure, *add*, and *install* to its
 	end. What is so already is skipped: after a failure, once its cause is fixed, the same command does the rest. When the nodes cannot be
 	added, they are taken out again as with *add*; _cluster.cnf_ keeps them (the old one is beside it), and what the installer copied to them
-	stays. Where _cluster.cnf_ names its hosts by name, or *cnf add* could not find out how, enter the new nodes first: it is left as it is, with
-	a warning. Where the installer fails, the job has *failed*; nodes that are members by then stay members. The options of *add* hold. For roles of the new nodes run *cnf add* with *--role=* first. polkit asks for *org.dhetcd1.install* alone, which
+	stays. It is refused, with nothing changed, where *cnf add* would refuse a node. Where the installer fails, the job has *failed*; nodes that are members by then stay members. The options of *add* hold. For roles of the new nodes run *cnf add* with *--role=* first. polkit asks for *org.dhetcd1.install* alone, which
 	names the nodes: who may have the installer change every host may have them added.
+
+# WHAT A JOB LEAVES TO DO
+
+A job that changes the members, or runs the installer up to its expected failure, ends with what is left for the operator. The lines begin with
+"Left to do:"; they are in the terminal, the journal, *dhetcd show* and the report, and in JSON as *left*. They follow from etcd's member list,
+the installed _cluster.cnf_ of the job's host, and the one in the installer's folder. That folder is the job's own, the one from which this host
+ran the installer last, or _DH_LOCAL_DIR_. Each has one of these IDs:
+
+_cnf-add_, _cnf-remove_
+	_cluster.cnf_ lacks a member, or has an etcd node that is no member.
+
+_cnf-check_
+	_cluster.cnf_ has errors, was not found, or has names that do not resolve.
+
+_add_
+	After *install --expect=etcd-setup-check*: the new nodes are no members yet.
+
+_installer_
+	The installer has not run with the present members.
+
+_clients_
+	Hosts of _cluster.cnf_ that were not part of the job have the old endpoints until the installer has run.
+
+_restart_
+	The clients' files have changed, and Deephaven processes that are running may not read them again. dhetcd does not look for such processes.
 
 # CLUSTER.CNF
 

@@ -33,8 +33,8 @@ A field that means nothing for an event is absent.
 	The address of the host that the event is about.
 
 *DHETCD_PHASE*
-	Of a step: intent, done, skipped, failed, progress, restarting, restarted (with *DHETCD_HOST*), undo, undone, undo-failed,
-	retry.
+	Of a step: intent, done, skipped, failed, progress, outage, restarting, restarted (with *DHETCD_HOST*), undo, undone, undo-failed,
+	retry. "outage" comes before the restart of a member that the quorum needs.
 
 *DHETCD_UNIT*
 	The unit that the event is about.
@@ -188,6 +188,10 @@ The timer elapsed too late: a minute after its date, or after the end of its win
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36++
 Job JOB did what can neither be undone nor be finished by itself: the vendor's installer failed, a new node was lost
 after it had become a voting member, or a dead member was removed and no new one was added.
+
+*LEFT_TO_DO*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
+One thing that a job leaves for the operator, with its command; see *dhetcd-install*(1).
 
 *INSTALLER_OUTPUT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38++

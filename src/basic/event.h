@@ -50,6 +50,7 @@
         X(JOB_UNSCHEDULED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34")                                                         \
         X(JOB_MISSED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35")                                                              \
         X(JOB_FAILED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36")                                                              \
+        X(LEFT_TO_DO, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60")                                                              \
         X(INSTALLER_OUTPUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38")
 
 typedef enum EventKind {

@@ -12,6 +12,7 @@
 #include "bus/host-state.h"
 #include "bus/names.h"
 #include "cli.h"
+#include "job-text.h"
 #include "journal-follow.h"
 #include "live.h"
 #include "table.h"
@@ -136,7 +137,8 @@ static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
                 return false;
         if (f->live)
                 return end || (l->priority <= LOG_WARNING && !l->of_systemd) ||
-                       streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT));
+                       streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)) ||
+                       streq(l->message_id, event_message_id(EVENT_LEFT_TO_DO));
         return l->priority <= (l->of_systemd ? LOG_WARNING : LOG_INFO);
 }
 
@@ -344,6 +346,11 @@ static int add_signals(Follow *f) {
 
 /* --- the whole --- */
 
+static void say_field(void *userdata, const char *name, const char *value) {
+        printf("%s: ", name);
+        say(value);
+}
+
 /* The outcome, where the journal's own last line was not shown, and where scripts want it. */
 static int print_end(Follow *f) {
         _cleanup_free_ char *line = format("Job %s: %s: %s", f->job, f->end, f->text ?: "");
@@ -354,8 +361,12 @@ static int print_end(Follow *f) {
                 /* The loop has closed its connection at its end. */
                 if (client_open(&bus) == EXIT_DONE && client_get_job(bus, f->job, &v) == EXIT_DONE)
                         (void) print_json(v);
-        } else if ((!f->end_shown && !args.quiet) || args.unit)
+        } else if ((!f->end_shown && !args.quiet) || args.unit) {
+                if (shows_lines() && !f->any_line && client_open(&bus) == EXIT_DONE &&
+                    client_get_job(bus, f->job, &v) == EXIT_DONE)
+                        job_left_to_do(v, say_field, NULL);
                 say(line ?: f->end);
+        }
         if (args.unit)
                 (void) sd_notifyf(0, "STATUS=%s", line ?: f->end);
         return state_exit_code(f->end);

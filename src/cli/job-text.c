@@ -75,6 +75,20 @@ char *job_change(const json_t *change) {
 
 /* ---- all of it ---- */
 
+void job_left_to_do(const json_t *job, JobField on_field, void *userdata) {
+        json_t *item;
+        size_t i;
+
+        json_array_foreach (json_object_get(job, "left"), i, item) {
+                const char *command = json_get_string(item, "command");
+                _cleanup_free_ char *line =
+                        format("%s%s%s", json_get_string(item, "text") ?: "?", command ? ": " : "", command ?: "");
+
+                if (line)
+                        on_field(userdata, "Left to do", line);
+        }
+}
+
 void job_fields(const json_t *job, JobField on_field, void *userdata) {
         const struct {
                 const char *name;
@@ -100,4 +114,5 @@ void job_fields(const json_t *job, JobField on_field, void *userdata) {
                         on_field(userdata, fields[i].name, fields[i].value);
                 free(fields[i].value);
         }
+        job_left_to_do(job, on_field, userdata);
 }

@@ -14,3 +14,5 @@ char *job_change(const json_t *change);
 
 /* "dh1 (10.0.0.1)"; the address alone where its name is not known. Caller frees; NULL on OOM. */
 char *job_host(const json_t *job, const char *address);
+/* Of those fields, only what the job has left for the operator. */
+void job_left_to_do(const json_t *job, JobField on_field, void *userdata);

@@ -10,7 +10,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "cluster-cnf.h"
+#include "cnf/cluster-cnf.h"
 
 void installer_done(Installer *i) {
         free(i->dir);

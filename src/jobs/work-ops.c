@@ -6,6 +6,7 @@
 #include "bus/host-state.h"
 #include "jobs/core/hosts.h"
 #include "jobs/cluster/quorum.h"
+#include "jobs/install/left-to-do.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
 #include "jobs/remove/remove.h"
@@ -137,6 +138,7 @@ static void pause_before_retry(void *world, uint64_t usec) {
 static char *missing(void *world) {
         Work *w = world;
 
+        left_to_do_report(w);
         return txn_is_back(w->transaction) ? replace_missing(w) : lost_host_missing(w);
 }
 

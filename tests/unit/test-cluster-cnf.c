@@ -159,27 +159,6 @@ static void test_existing_node(void **state) {
                "DH_NODE_3_IP=10.0.0.3\nDH_NODE_3_ROLE_ETCD=true\n");
 }
 
-static void test_has_addresses(void **state) {
-        static const struct {
-                const char *text;
-                bool expected;
-        } cases[] = {
-                { ONE, true },
-                { "DH_NODE_1_IP=fd00::1\nDH_NODE_1_ROLE_ETCD=true\n", true },
-                { "DH_NODE_1_ADDRESS=dh-infra-1\nDH_NODE_1_ROLE_ETCD=true\n", false },
-                { "DH_NODE_1_ROLE_ETCD=true\n", false },
-                { "DH_NODE_1_A=10.0.0.1\nDH_NODE_1_B=10.0.0.2\n", false }, /* which of them? */
-                { "", false },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(cases[i].text);
-
-                if (cluster_cnf_has_addresses(c) != cases[i].expected)
-                        fail_msg("%s", cases[i].text);
-        }
-}
-
 static void test_refused(void **state) {
         refuse(ONE, "10.0.0.1", NULL, "already");
         refuse(ONE, "10.0.0.2 10.0.0.2", NULL, "twice");
@@ -408,10 +387,12 @@ static void test_random(void **state) {
                 assert_string_equal(c->text, bytes);
                 if (add(c, "10.0.0.7", "QUERY=true", NULL, &text, NULL) >= 0) {
                         _cleanup_(cluster_cnf_freep) ClusterCnf *again = NULL;
+                        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
 
                         again = parse(text);
                         assert_null(cluster_cnf_error(again));
-                        assert_true(cluster_cnf_is_etcd(again, cluster_cnf_node_of_host(again, "10.0.0.7")));
+                        assert_int_equal(cluster_cnf_nodes(again, NULL, &nodes), 0);
+                        assert_true(cnf_nodes_find(nodes, "10.0.0.7")->etcd);
                 }
         }
 }
@@ -423,7 +404,6 @@ int main(void) {
                 cmocka_unit_test(test_every_other_byte_is_kept),
                 cmocka_unit_test(test_line_ends),
                 cmocka_unit_test(test_existing_node),
-                cmocka_unit_test(test_has_addresses),
                 cmocka_unit_test(test_refused),
                 cmocka_unit_test(test_findings),
                 cmocka_unit_test(test_as_people_save_it),

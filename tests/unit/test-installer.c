@@ -9,7 +9,7 @@
 
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
-#include "deephaven/cluster-cnf.h"
+#include "deephaven/cnf/cluster-cnf.h"
 #include "deephaven/installer.h"
 
 #define CNF "DH_NODE_1_ADDRESS=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\n"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "deephaven/cluster-cnf.h"
+#include "cluster-cnf.h"
 
 #include <stdarg.h>
 #include <strings.h>
@@ -310,19 +310,6 @@ const char *cluster_cnf_host(const ClusterCnf *c, unsigned node) {
                         return value;
         }
         return NULL;
-}
-
-unsigned cluster_cnf_node_of_host(const ClusterCnf *c, const char *host) {
-        for (unsigned n = 1; n <= c->n_nodes; n++)
-                if (streq(cluster_cnf_host(c, n), host))
-                        return n;
-        return 0;
-}
-
-bool cluster_cnf_has_addresses(const ClusterCnf *c) {
-        const char *first = cluster_cnf_host(c, 1);
-
-        return first && address_check(first) >= 0;
 }
 
 bool cluster_cnf_is_etcd(const ClusterCnf *c, unsigned node) {

@@ -3,7 +3,7 @@
 
 /* The machines that the nodes of a cluster.cnf stand for. The file names them; etcd knows them by address. */
 
-#include "deephaven/cluster-cnf.h"
+#include "cluster-cnf.h"
 
 /* The name service. Each function returns -ENOENT for an unknown name or address, -EAGAIN if the service failed. */
 typedef struct CnfResolver {

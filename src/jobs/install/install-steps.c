@@ -8,10 +8,11 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "basic/files/untrusted-path.h"
 #include "bus/names.h"
+#include "cnf-status.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
-#include "deephaven/cluster-cnf.h"
 #include "deephaven/installer.h"
 
 #define COMPLETE "installer-complete" /* a note in the log: it has run to its end */
@@ -19,30 +20,45 @@
 
 /* ---- cluster.cnf ---- */
 
-/* Finds the job's nodes that cluster.cnf does not name as etcd nodes yet; none if that cannot be determined. */
+/* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" CNF_FILE, w->request->install.dir), *text = NULL;
+        const char *dir = w->request->install.dir;
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *text = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_strv_ char **missing = NULL;
         size_t size;
-        int r = path ? read_file(path, CNF_SIZE_MAX, /* follow= */ false, &text, &size) : -ENOMEM;
+        int r;
 
+        if (!path)
+                return -ENOMEM;
+        r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path ?: CNF_FILE, strerror(-r));
+                return r;
         r = cluster_cnf_parse(text, size, &cnf, reterr);
         if (r < 0)
                 return r;
-        if (!cluster_cnf_has_addresses(cnf)) {
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                           "%s does not name its nodes by address: it is taken as edited by hand, with the new ones",
-                           path);
-                return 0;
-        }
-        STRV_FOREACH (node, w->request->nodes) {
-                unsigned n = cluster_cnf_node_of_host(cnf, *node);
+        r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &nodes);
+        if (r < 0)
+                return r;
 
-                if ((n == 0 || !cluster_cnf_is_etcd(cnf, n)) && strv_append(&missing, *node) < 0)
-                        return -ENOMEM;
+        STRV_FOREACH (address, w->request->nodes) {
+                const CnfAddition addition = { .hosts = (char *[]){ *address, NULL },
+                                               .resolver = &cnf_system_resolver };
+                const CnfNode *node = cnf_nodes_find(nodes, *address);
+                _cleanup_free_ char *edited = NULL, *why = NULL;
+
+                if (node && node->etcd)
+                        continue;
+                r = cluster_cnf_add(cnf, &addition, &edited, &why);
+                if (r == -ENXIO)
+                        return fail(reterr, r, "%s: %s: dhetcd cnf add --installer-dir='%s' NAME=%s", path,
+                                    error_text(why, r), dir, *address);
+                if (r < 0)
+                        return fail(reterr, r, "%s cannot be added to %s: %s", *address, path, error_text(why, r));
+                r = strv_append(&missing, *address);
+                if (r < 0)
+                        return r;
         }
         *ret = TAKE_PTR(missing);
         return 0;
@@ -51,30 +67,92 @@ static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
 /* "dhetcd cnf add", as the owner of the folder: nobody's rights are lent to who can change what is in it. */
 static int extend_cnf(Work *w, char **reterr) {
         _cleanup_free_ char *option = format("--installer-dir=%s", w->request->install.dir);
-        const char *const words[] = { DHETCD_BIN_DIR "/dhetcd", "cnf", "add", option };
-        _cleanup_strv_ char **missing = NULL, **argv = NULL;
+        _cleanup_strv_ char **missing = NULL, **still_missing = NULL, **argv = NULL;
         _cleanup_(installer_done) Installer i = {};
         InstallerOutput output = {};
-        int r = option ? missing_in_cnf(w, &missing, reterr) : -ENOMEM;
+        int r;
 
+        r = missing_in_cnf(w, &missing, reterr);
         if (r < 0 || !missing)
                 return r;
         r = installer_find(w->request->install.dir, &i, reterr);
         if (r < 0)
                 return r;
-        for (size_t k = 0; k < ELEMENTSOF(words) && r >= 0; k++)
-                r = strv_append(&argv, words[k]);
-        STRV_FOREACH (node, missing)
-                r = r < 0 ? r : strv_append(&argv, *node);
+
+        argv = strv_copy((char *[]){ (char *) DHETCD_BIN_DIR "/dhetcd", (char *) "cnf", (char *) "add", option, NULL });
+        if (!option || !argv)
+                return -ENOMEM;
+        STRV_FOREACH (node, missing) {
+                r = strv_append(&argv, *node);
+                if (r < 0)
+                        return r;
+        }
+        r = program_run(w,
+                        &(Program){ .name = PROGRAM_CNF,
+                                    .user = i.user,
+                                    .dir = i.dir,
+                                    .argv = (const char *const *) argv,
+                                    .deadline = now_boot() + CNF_TIMEOUT },
+                        &output, reterr);
         if (r < 0)
                 return r;
-        return program_run(w,
-                           &(Program){ .name = PROGRAM_CNF,
-                                       .user = i.user,
-                                       .dir = i.dir,
-                                       .argv = (const char *const *) argv,
-                                       .deadline = now_boot() + CNF_TIMEOUT },
-                           &output, reterr);
+
+        r = missing_in_cnf(w, &still_missing, reterr);
+        if (r < 0)
+                return r;
+        if (still_missing)
+                return fail(reterr, -EUCLEAN,
+                            "%s/" CNF_FILE " still lacks %s; see: dhetcd cnf show --installer-dir='%s'", i.dir,
+                            *still_missing, i.dir);
+        return 0;
+}
+
+/* Compares the installer's cluster.cnf with the member list. Fails on a host that cannot ask etcd. */
+static int read_cnf_status(Work *w, CnfStatus *ret) {
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, w->request->install.dir);
+        _cleanup_strv_ char **members = NULL;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        r = member_addresses(w, &members);
+        if (r < 0)
+                return r;
+        return cnf_status_read(path, members, ret);
+}
+
+/* Why the installer's check of etcd has failed, and the command that helps. */
+static int explain_setup_check(Work *w, char **reterr) {
+        const char *dir = w->request->install.dir;
+        _cleanup_free_ char *hosts = NULL, *command = NULL;
+        _cleanup_(cnf_status_done) CnfStatus s = {};
+
+        if (read_cnf_status(w, &s) < 0 || s.unresolved || (!s.removed && !s.missing && !s.others))
+                return fail(reterr, -EREMOTEIO,
+                            "it failed in " INSTALLER_EXPECTED
+                            ", which compares the etcd nodes of cluster.cnf with the "
+                            "cluster. See: dhetcd cnf show --installer-dir='%s'",
+                            dir);
+
+        hosts = strv_join(s.missing ?: s.removed ?: s.others, " ");
+        command = cnf_command(s.missing ? "add" : "remove", dir, s.missing ?: s.removed ?: s.others);
+        if (!hosts || !command)
+                return -ENOMEM;
+        if (s.missing)
+                return fail(reterr, -EREMOTEIO,
+                            "it failed in " INSTALLER_EXPECTED ", as cluster.cnf lacks the members %s. Add them to it, "
+                            "then run it again: %s",
+                            hosts, command);
+        if (s.removed)
+                return fail(reterr, -EREMOTEIO,
+                            "it failed in " INSTALLER_EXPECTED ", as cluster.cnf still has the removed members %s. "
+                            "Remove them from it, then run it again: %s",
+                            hosts, command);
+        return fail(reterr, -EREMOTEIO,
+                    "it failed in " INSTALLER_EXPECTED
+                    ", as these etcd nodes of cluster.cnf are no members: %s. If they "
+                    "have left the cluster, run \"%s\". If they are new, add them, then run it again: dhetcd add %s",
+                    hosts, command, hosts);
 }
 
 /* ---- the installer ---- */
@@ -117,10 +195,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                 return txn_remember(w->transaction, COMPLETE, json_true(), reterr);
         case INSTALLER_FAILED_AS_EXPECTED:
                 if (!expects)
-                        return fail(reterr, -EREMOTEIO,
-                                    "it failed in " INSTALLER_EXPECTED
-                                    ", as the new nodes are no members yet. Add them, "
-                                    "then run it again: dhetcd add NODE...");
+                        return explain_setup_check(w, reterr);
                 work_progress(w, "it failed in " INSTALLER_EXPECTED
                                  ", as the vendor's page expects while the new nodes are no members");
                 return 0;
@@ -147,11 +222,20 @@ static int abandon(void *world, char **reterr) {
 }
 
 static int install_check(void *world, char **reterr) {
-        const Work *w = world;
+        Work *w = world;
         _cleanup_(installer_done) Installer i = {};
-        int r = installer_find(w->request->install.dir, &i, reterr);
+        _cleanup_strv_ char **missing = NULL;
+        int r;
 
-        return r < 0 ? r : 1;
+        r = installer_find(w->request->install.dir, &i, reterr);
+        if (r < 0)
+                return r;
+        if (job_traits(w->request->kind)->adds) {
+                r = missing_in_cnf(w, &missing, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 1;
 }
 
 static int install_apply(void *world, char **reterr) {
@@ -174,6 +258,10 @@ static int left(const Work *w, int error, char **reterr) {
                     "the nodes are members, but the installer was not run to its end, as the job was interrupted. Run "
                     "it: dhetcd install --installer-dir='%s'",
                     w->request->install.dir);
+}
+
+bool install_is_complete(const Work *w) {
+        return txn_recall(w->transaction, COMPLETE);
 }
 
 int install_end_elsewhere(Work *w, const char *text, char **reterr) {

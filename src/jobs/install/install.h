@@ -25,6 +25,9 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
  * installer is missing. Returns the state. */
 int install_end_elsewhere(Work *w, const char *text, char **reterr) _must_check_;
 
+/* Whether the job has run the installer to its end. */
+bool install_is_complete(const Work *w);
+
 /* Whether somebody wants the job to end. The end of its window is for the nodes, and cuts no installer short. */
 bool program_is_canceled(const Work *w);
 

@@ -79,11 +79,11 @@ def host(lab, at):
 
 def cluster_cnf(hosts, generated=False):
     """cluster.cnf as an operator wrote it, and what the installer's jar adds to it."""
-    text = ["# cluster.cnf of the lab", "DH_CLUSTER_NAME=lab", "DH_LOCAL_DIR=/opt/deephaven",
+    text = ["# cluster.cnf of the lab", "DH_CLUSTER_NAME=lab", "DH_LOCAL_DIR=/opt/deephaven/installer",
             'DH_REMOTE_DIR="/opt/deephaven/installer"', f"DH_VERSION={VERSION}"]
     for h in hosts:
         text += ["", f"#{'Infra' if h.number == 1 else f'Query{h.number - 1}'}",
-                 f"DH_NODE_{h.number}_ADDRESS={h.address}",
+                 f'DH_NODE_{h.number}_NAME="{h.name}"',
                  f"DH_NODE_{h.number}_ROLE_INFRA={'true' if h.number == 1 else 'false'}",
                  f"DH_NODE_{h.number}_ROLE_ETCD=true",
                  f"DH_NODE_{h.number}_ROLE_QUERY={'false' if h.number == 1 else 'true'}"]

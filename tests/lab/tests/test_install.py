@@ -19,9 +19,10 @@ while :; do sleep 1; done
 
 
 def cnf(nodes, generated=True):
-    text = ODD + "".join(f"\n#Node{n}\nDH_NODE_{n}_ADDRESS={address(n)}\nDH_NODE_{n}_ROLE_ETCD=true\n"
+    text = ODD + "".join(f"\n#Node{n}\nDH_NODE_{n}_NAME=dh{n}\nDH_NODE_{n}_ROLE_ETCD=true\n"
                          for n in range(1, nodes + 1))
-    return text + (f'\nDH_NODE_COUNT={nodes}\nDH_NODE_1_FQDN="dh1"\n' if generated else "")
+    names = "".join(f'DH_NODE_{n}_FQDN="dh{n}"\n' for n in range(1, nodes + 1))
+    return text + (f"\nDH_NODE_COUNT={nodes}\n{names}" if generated else "")
 
 
 class InstallerCase(LabCase):
@@ -57,7 +58,7 @@ class Install(InstallerCase):
         self.lab.write("dh1", CNF, cnf(1))
         inode = self.lab.host("dh1").path(CNF).stat().st_ino
         shown = self.cnf("add", f"--installer-dir={DIR}", "--role=QUERY,MERGE=false", address(2), address(3))
-        for line in ("-DH_NODE_COUNT=1", f"+DH_NODE_2_ADDRESS={address(2)}", "+DH_NODE_3_ROLE_ETCD=true",
+        for line in ("-DH_NODE_COUNT=1", "+DH_NODE_2_NAME=dh2", "+DH_NODE_3_ROLE_ETCD=true",
                      "+DH_NODE_3_ROLE_QUERY=true", "+DH_NODE_3_ROLE_MERGE=false"):
             self.assertIn(line + "\n", shown)
         now = self.lab.host("dh1").path(CNF).read_bytes().decode()
@@ -68,15 +69,15 @@ class Install(InstallerCase):
         self.assertIn(str(self.backups()[0].name), shown)
 
         found = json.loads(self.cnf("show", f"--file={CNF}", "--json=short"))
-        self.assertEqual([(n["n"], n["host"], n["etcd"]) for n in found["nodes"]],
-                         [(n, address(n), True) for n in (1, 2, 3)])
+        self.assertEqual([(n["n"], n["host"], n["addresses"], n["etcd"]) for n in found["nodes"]],
+                         [(n, f"dh{n}", [address(n)], True) for n in (1, 2, 3)])
         self.assertFalse(found["generated"])
         self.assertIn("no error", self.cnf("check", f"--file={CNF}"))
 
     def test_1_cnf_bad_input(self):
         """A clear error, and not a byte is changed."""
         other = {"gap": cnf(1) .replace("DH_NODE_COUNT", f"DH_NODE_3_ADDRESS={address(3)}\nDH_NODE_COUNT"),
-                 "twice": cnf(1, generated=False) + f"DH_NODE_1_ADDRESS={address(3)}\n",
+                 "twice": cnf(1, generated=False) + "DH_NODE_1_NAME=dh3\n",
                  "does not end": cnf(1, generated=False) + 'X="a\n', "no node": "# empty\n", "NUL": cnf(1) + "\0"}
         at = f"--file={CNF}"
         cases = [(cnf(1), ("add", at, address(1)), REFUSED, "already"),
@@ -84,7 +85,10 @@ class Install(InstallerCase):
                  (cnf(1), ("add", at, "a b"), REFUSED, "neither"),
                  (cnf(1), ("add", at, "--role=ETCD=false", address(2)), USAGE, "ETCD"),
                  (cnf(1), ("add", at, "--role=x y", address(2)), USAGE, "no role"),
-                 (cnf(1), ("add", at, "--host-key=FQDN", address(2)), REFUSED, "DH_NODE_n_ADDRESS"),
+                 (cnf(1).replace("_NAME=dh1", f"_ADDRESS={address(1)}"), ("add", at, "--host-key=FQDN", address(2)),
+                  REFUSED, "DH_NODE_n_ADDRESS"),
+                 (cnf(1), ("remove", at, address(2)), REFUSED, "not one of its nodes"),
+                 (cnf(1), ("remove", at, "dh1"), REFUSED, "no node"), (cnf(1), ("remove", at), USAGE, "form"),
                  (cnf(1), ("add", at, f"--installer-dir={DIR}", address(2)), USAGE, "exclude"),
                  (cnf(1), ("add", at + ".not", address(2)), REFUSED, "not there"),
                  (cnf(1), ("add", "--file=/etc", address(2)), REFUSED, "cannot be read"),
@@ -138,6 +142,15 @@ class Install(InstallerCase):
         self.assertIn("gap", typed(gap, "gap", expect=REFUSED))
         typed(cnf(1).replace("DH_NODE_COUNT=1", "DH_NODE_COUNT=2"), "is for other nodes", expect=0)
         self.install()
+        plain = cnf(1, generated=False).replace("\r", "")
+        for saved, says in ((plain.replace("\n", "\r\n"), "CRLF"), ("\ufeff" + plain, "byte order mark"),
+                            (plain.replace("DH_NODE_1_NAME", "export DH_NODE_1_NAME"), "export")):
+            self.lab.write("dh1", CNF, saved)
+            said = self.install(expect=REFUSED).strip()
+            self.assertRegex(said, rf"line \d+: .*{says}")
+            self.lab.exec("dh1", ["sh", "-c", said[said.rindex("; run: ") + 7:].splitlines()[0]])
+            self.assertEqual(self.lab.host("dh1").path(CNF).read_bytes().decode(), plain)
+        self.install()
         self.lab.exec("dh1", ["mv", f"{DIR}/master_install.sh", "/root"])
         typed(cnf(1), f"{DIR}/master_install.sh is not there", expect=0)
         self.install()
@@ -153,9 +166,11 @@ class Install(InstallerCase):
         self.assertIn("DH_NODE_COUNT=1", self.lab.read("dh1", CNF))
 
         self.cnf("add", f"--installer-dir={DIR}", address(2), address(3))
-        self.assertIn("as the vendor's page expects", self.install("--expect=etcd-setup-check"))
+        said = self.install("--expect=etcd-setup-check")
+        self.assertIn("as the vendor's page expects", said)
+        self.assertRegex(said, f"Left to do: .*: dhetcd add {address(2)} {address(3)}\n.*Left to do: .*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
-        said = self.ends("failed", "no members yet", "dhetcd add NODE", argv=())  # the same, but not asked for
+        said = self.ends("failed", "are no members", f"dhetcd add {address(2)} {address(3)}", argv=())  # the same, but not asked for
         self.assertIn("FAILED: etcd_configure.sh.setup_check", said)
 
         self.lab.break_script("dh1", "master_install", "fail")
@@ -305,8 +320,13 @@ class GrowWhole(InstallerCase):
         """Before the nodes are added: none is. What was canceled is put back, but for cluster.cnf."""
         before, list_before = states(self.lab), members(self.lab)
         self.lab.break_script("dh1", "master_install", "fail")
-        by_name = cnf(2).replace(f"={address(1)}\n", "=dh1\n").replace(f"={address(2)}\n", "=dh2\n")
-        for text, says in ((by_name, "does not name its nodes by address"), (cnf(1), "+DH_NODE_2_ADDRESS")):
+        self.lab.write("dh1", CNF, cnf(2).replace("=dh2", "=unknown"))
+        self.assertIn(f"cnf add --installer-dir='{DIR}' NAME=10.128.1.99", self.grow("10.128.1.99", expect=REFUSED))
+        self.assertEqual(self.newest_job()["state"], "refused")
+        without_names = cnf(1).replace("_NAME=dh1", f"_ADDRESS={address(1)}")
+        self.lab.write("dh1", CNF, without_names)
+        self.assertIn(f"+DH_NODE_2_ADDRESS={address(2)}", self.grow(address(2), expect=REFUSED))
+        for text, says in ((cnf(2), f"cnf remove --installer-dir='{DIR}' {address(2)}"), (cnf(1), "+DH_NODE_2_NAME=dh2")):
             self.lab.write("dh1", CNF, text)
             said = self.grow(address(2), expect=REFUSED)
             self.assertIn(says, said)
@@ -336,7 +356,7 @@ class GrowWhole(InstallerCase):
 
         # The second node fails: both are undone; the same command goes on from there.
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        self.assertIn("+DH_NODE_3_ADDRESS", self.grow(address(2), address(3), expect=ROLLED_BACK))
+        self.assertIn("+DH_NODE_3_NAME=dh3", self.grow(address(2), address(3), expect=ROLLED_BACK))
         self.assert_unchanged(before, list_before)
         self.lab.fix("dh3", "enable_dh_etcd_systemd")
 

@@ -6,7 +6,7 @@
  *
  * From the first DH_NODE_COUNT= on the file is what the installer's jar generated ("the generated part"); above it is
  * what an operator wrote, and nodes are read only from there. A node has a NAME, and may have a HOST and an
- * INSTALLER_ROUTE: see cnf/cnf-nodes.h. In a file without names a node's host is in the one key, besides roles, that
+ * INSTALLER_ROUTE: see cnf-nodes.h. In a file without names a node's host is in the one key, besides roles, that
  * every node has with a value of its own (DH_NODE_1_ADDRESS=, …_2_ADDRESS=): the "host key". */
 
 #include <stdbool.h>
@@ -71,10 +71,6 @@ const char *cluster_cnf_value(const ClusterCnf *c, unsigned node, const char *su
 const char *cluster_cnf_domain(const ClusterCnf *c);                                   /* DH_DOMAIN_ROOT, or NULL */
 /* The value of the host key, else HOST, NAME or ADDRESS; or NULL. */
 const char *cluster_cnf_host(const ClusterCnf *c, unsigned node);
-unsigned cluster_cnf_node_of_host(const ClusterCnf *c, const char *host); /* 0: none */
-/* Whether the nodes' hosts are addresses. Where they are names, or the key is not known, a host cannot be found in it
- * by its address. */
-bool cluster_cnf_has_addresses(const ClusterCnf *c);
 bool cluster_cnf_is_etcd(const ClusterCnf *c, unsigned node);
 
 /* Returns 1 if the generated part matches the nodes above it, 0 if there is none, -EDOM if it is for other nodes. */
