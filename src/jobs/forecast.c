@@ -3,7 +3,6 @@
 #include "forecast.h"
 
 #include "jobs/cluster/cluster.h"
-#include "jobs/remove/remove.h"
 
 #define RESTART_SECONDS 4U /* stopped, started, rejoined: measured 2 to 4 */
 #define OUTAGE_SECONDS 2U  /* … of which it answers nobody */
@@ -30,6 +29,14 @@ static json_t *restarted_hosts(Work *w, const Step *s, const StepForecast *f) {
         return list;
 }
 
+bool forecast_removes_dead_early(const Work *w) {
+        size_t alive = work_members(w);
+
+        if (w->request->kind != JOB_REPLACE || host_is_member(work_old_member(w)))
+                return false;
+        return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
+}
+
 /* While a voter restarts that the quorum needs, nobody can write. Members are restarted before the first promotion,
  * when a dead member may still count; with the new nodes at the end, when the member that is replaced has left. */
 static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
@@ -42,7 +49,7 @@ static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
                 voters = alive = work_members_after(w);
         else {
                 voters = alive = work_members(w);
-                if (old && !host_is_member(old) && !replace_removes_early(w))
+                if (old && !host_is_member(old) && !forecast_removes_dead_early(w))
                         voters++;
         }
         FOREACH_HOST (h, w, HOSTS_ALL)

@@ -9,6 +9,7 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/quorum.h"
 #include "jobs/core/hosts.h"
+#include "jobs/forecast.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
 #include "jobs/steps/steps.h"
@@ -91,18 +92,10 @@ const Step step_remove_dead = {
 
 #define NO_QUORUM_SAVED "no dead member would cost the quorum during the restarts"
 
-bool replace_removes_early(const Work *w) {
-        size_t alive = work_members(w);
-
-        if (w->request->kind != JOB_REPLACE || host_is_member(work_old_member(w)))
-                return false;
-        return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
-}
-
 static int remove_dead_early_check(void *world, char **reterr) {
         int r;
 
-        if (!replace_removes_early(world))
+        if (!forecast_removes_dead_early(world))
                 return skip_step(reterr, NO_QUORUM_SAVED);
         r = step_trust_new_ca.check(world, reterr);
         if (r <= 0)
@@ -111,7 +104,7 @@ static int remove_dead_early_check(void *world, char **reterr) {
 }
 
 static void remove_dead_early_foresee(void *world, StepForecast *f) {
-        f->skipped = !replace_removes_early(world);
+        f->skipped = !forecast_removes_dead_early(world);
         f->why = f->skipped ? NO_QUORUM_SAVED
                             : "only with a new CA: while the dead member counts, each restart would cost the quorum";
 }

@@ -6,9 +6,6 @@
 /* Stops and disables the host's etcd, and moves its data aside. The job must have locked the host. */
 int remove_stop_host(Work *w, Host *h, char **reterr) _must_check_;
 
-/* Whether the job is a replacement whose dead member leaves before the others are restarted for a new CA. */
-bool replace_removes_early(const Work *w);
-
 /* Whether the job is a replacement that has removed its dead member. */
 bool replace_removed_dead(Work *w);
 
