@@ -14,7 +14,8 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 
 The file is read first, then the drop-ins (at most 256) in the order of their names; a later setting replaces an earlier one,
 and an empty value of a name or path resets it to its default. Sections and settings may be written in capitals or not. Lines
-that begin with _#_ or _;_ are comments. A line has at most 198 characters and does not begin with a space.
+that begin with _#_ or _;_ are comments, and so is the rest of a line where a space or tab precedes one of the two.
+A line has at most 198 characters and does not begin with a space.
 
 It is read when a job is requested, on the host where it is requested; what it was requested with stays with it. A value that
 means nothing refuses the job, with file and line. Unknown settings do nothing, and are named by *dhetcd config*, which

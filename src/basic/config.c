@@ -210,6 +210,15 @@ static int on_key(void *userdata, const char *section, const char *name, const c
         return 1;
 }
 
+/* inih ends a value at " ;", but not at " #". */
+static void strip_comment(char *line) {
+        for (char *p = line; *p; p++)
+                if ((*p == ' ' || *p == '\t') && p[1] == '#') {
+                        *p = '\0';
+                        return;
+                }
+}
+
 static char *read_config_line(char *buffer, int size, void *stream) {
         Reader *r = stream;
         size_t n;
@@ -230,6 +239,7 @@ static char *read_config_line(char *buffer, int size, void *stream) {
                 note_problem(r, &r->errors, "the line begins with a space, remove it", "");
                 return strcpy(buffer, "\n");
         }
+        strip_comment(buffer);
         return buffer;
 }
 

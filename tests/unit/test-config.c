@@ -219,6 +219,19 @@ static void test_each(void **state) {
         assert_true(strv_contains(lines, "[job] SyncTimeoutSec=1800 default"));
 }
 
+static void test_comment_after_a_value(void **state) {
+        _cleanup_(config_freep) Config *c = NULL;
+
+        put("dhetcd.conf", "[ssh] # hosts\nIdentityFile=/etc/key # ours\nKnownHostsFile=/etc/a#b\t#c\r\n"
+                           "Port=2222 ; odd\n  # indented\nUser= # the default\n[scripts]\nCopyPaths=/a /b # c");
+        assert_int_equal(config_load(dir, &c, NULL, NULL), 0);
+        assert_string_equal(c->ssh_identity_file, "/etc/key");
+        assert_string_equal(c->ssh_known_hosts_file, "/etc/a#b");
+        assert_int_equal(c->ssh_port, 2222);
+        assert_string_equal(c->ssh_user, "root");
+        assert_string_equal(c->script_copy_paths, "/a /b");
+}
+
 static void test_unknown_is_noted(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
@@ -307,6 +320,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_page, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_all_keys_and_dropins, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_each, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_comment_after_a_value, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_unknown_is_noted, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_wrong_values, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_all_errors_are_told, setup, teardown),
