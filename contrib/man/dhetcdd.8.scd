@@ -112,6 +112,10 @@ On a host with the textfile collector of *node_exporter* (*TextfileDirectory=* o
 *dhetcd_jobs{state}*
 	Jobs that this host has records of, by state. An alert on _stuck_ is the one to have.
 
+*dhetcd_last_backup_timestamp_seconds*
+	When the last successful *dhetcd backup* on this host ended; 0 if there is none. To be alerted when a nightly backup is
+	missing: _time() - max(dhetcd\_last\_backup\_timestamp\_seconds) > 93600_.
+
 *dhetcd_last_job_info{job,kind,state}*, *dhetcd_last_job_success*
 	The job that ended last, and whether it succeeded (1) or not (0).
 

@@ -37,6 +37,20 @@ static const Job *last_ended(const JobQueue *q) {
         return last;
 }
 
+static void put_last_backup(FILE *f, const JobQueue *q) {
+        uint64_t newest = 0;
+
+        for (size_t i = 0; i < q->n; i++) {
+                const Job *j = q->jobs[i];
+
+                if (j->kind == JOB_BACKUP && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
+                        newest = j->ended_usec;
+        }
+        write_metric_header(f, "dhetcd_last_backup_timestamp_seconds",
+                            "When the last successful backup on this host ended; 0 if there is none.");
+        fprintf(f, "dhetcd_last_backup_timestamp_seconds %.3f\n", (double) newest / USEC_PER_SEC);
+}
+
 static void put_result(FILE *f, const Job *j) {
         write_metric_header(f, "dhetcd_last_job_info", "The job that ended last.");
         fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, job_traits(j->kind)->name,
@@ -92,6 +106,7 @@ char *metrics_format(const JobQueue *q, const char *jobs_dir) {
         if (!f)
                 return NULL;
         put_states(f, q);
+        put_last_backup(f, q);
         if (last) {
                 put_result(f, last);
                 r = put_steps(f, last, jobs_dir);

@@ -72,6 +72,22 @@ static void test_the_last_job(void **state) {
         assert_has(text, "dhetcd_last_job_steps{result=\"undo-failed\"} 1");
 }
 
+static void test_last_backup(void **state) {
+        static char *const nodes[] = { (char *) "10.0.0.2", NULL };
+        _cleanup_(job_queue_done) JobQueue q = {};
+        _cleanup_free_ char *without = NULL, *with = NULL;
+
+        add(&q, nodes, JOB_SUCCEEDED, 500, 510);
+        add(&q, nodes, JOB_REFUSED, 300, 310)->kind = JOB_BACKUP;
+        without = metrics_format(&q, dir);
+        assert_has(without, "dhetcd_last_backup_timestamp_seconds 0.000");
+
+        add(&q, nodes, JOB_SUCCEEDED, 200, 210)->kind = JOB_BACKUP;
+        add(&q, nodes, JOB_SUCCEEDED, 100, 110)->kind = JOB_BACKUP;
+        with = metrics_format(&q, dir);
+        assert_has(with, "dhetcd_last_backup_timestamp_seconds 210.000");
+}
+
 static void test_file(void **state) {
         _cleanup_free_ char *file = format("%s/" METRICS_FILE, dir), *none = format("%s/none", dir), *why = NULL;
         _cleanup_free_ char *text = NULL, *expected = NULL;
@@ -104,6 +120,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(test_no_jobs, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_the_last_job, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_last_backup, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_file, setup, teardown),
         };
 
