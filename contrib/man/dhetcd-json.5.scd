@@ -34,8 +34,8 @@ then there may be none.
 	An array of the findings; see *dhetcd-doctor*(1).
 
 *schedule*
-	What *ListSchedules* returns, each with *next_usec* (0: no date is left). With _NODE_: an object with *node*, *on* and
-	*dates_usec*, or, where the job would be refused, what *Plan* returns.
+	What *ListSchedules* returns, each with *next_usec* (0: no date is left). With _NODE_: an object with *node*, *on*,
+	*dates_usec* and *window_usec* (from the first date to *--until*; 0 without it), or, where the job would be refused, what *Plan* returns.
 
 *unschedule*
 	An object with *node*.

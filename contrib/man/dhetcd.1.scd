@@ -135,6 +135,9 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 	*--retry*. Without _NODE_: what is scheduled,
 	which *list* and *systemctl list-timers* show, too.
 
+	*--until* is in this host's time zone, even if _DATE_ names another one. The length and the end of the first window are printed,
+	with a warning if it lasts more than 12 hours.
+
 *unschedule* _NODE_
 	Remove the schedule that names this node, for all of its nodes.
 

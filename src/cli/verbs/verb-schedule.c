@@ -17,6 +17,7 @@
 #include "verb-schedule.h"
 
 #define DATES 3U
+#define WINDOW_USUAL_MAX (12 * 3600 * USEC_PER_SEC)
 #define LATE_MAX (60 * USEC_PER_SEC) /* a timer that elapses later has missed its date */
 
 static void use_time_of_host(void) {
@@ -80,7 +81,22 @@ static int request_schedule(char **nodes) {
         return r < 0 ? client_fail(r) : client_call(bus, call, &reply);
 }
 
-static int print_dates(char **nodes, const uint64_t *dates, size_t n) {
+/* --on may name a time zone, and --until cannot. A window that was meant to last hours may thus last nearly a day. */
+static void print_window(uint64_t from, uint64_t window) {
+        _cleanup_free_ char *end = time_to_string(from + window, TIME_DAY);
+        char span[32];
+
+        span_to_string(window, span);
+        if (args.json == JSON_OFF && !args.quiet)
+                printf("Window: %s, until %s\n", span, end ?: "?");
+        if (window > WINDOW_USUAL_MAX)
+                fprintf(stderr,
+                        "dhetcd: warning: the window lasts %s, until %s. --until=%s is in this host's time zone, "
+                        "whichever zone --on names.\n",
+                        span, end ?: "?", args.until);
+}
+
+static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
         _cleanup_free_ char *all = strv_join(nodes, ", ");
         _cleanup_json_ json_t *array = json_array();
 
@@ -92,9 +108,11 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n) {
                 else if (!args.quiet)
                         printf("%s %s\n", i == 0 ? "Next:" : "     ", date ?: "?");
         }
+        if (window > 0)
+                print_window(dates[0], window);
         if (args.json != JSON_OFF) {
-                _cleanup_json_ json_t *v =
-                        json_pack("{s:s, s:s, s:O}", "node", nodes[0], "on", args.on, "dates_usec", array);
+                _cleanup_json_ json_t *v = json_pack("{s:s, s:s, s:O, s:I}", "node", nodes[0], "on", args.on,
+                                                     "dates_usec", array, "window_usec", (json_int_t) window);
 
                 return print_json(v);
         }
@@ -119,7 +137,7 @@ static int fix_date(uint64_t usec) {
 }
 
 int verb_schedule(int argc, char **argv) {
-        uint64_t dates[DATES], window;
+        uint64_t dates[DATES], window = 0;
         int n, k;
 
         if (argc == 1 && !args.on)
@@ -139,7 +157,7 @@ int verb_schedule(int argc, char **argv) {
                 k = plan_job("add", argv + 1, window, PLAN_REFUSAL);
         if (k == EXIT_DONE)
                 k = request_schedule(argv + 1);
-        return k == EXIT_DONE ? print_dates(argv + 1, dates, (size_t) n) : k;
+        return k == EXIT_DONE ? print_dates(argv + 1, dates, (size_t) n, window) : k;
 }
 
 /* ---- what there is ---- */

@@ -89,7 +89,9 @@ class Schedule(LabCase):
 
     def test_2_checked_when_asked_for(self):
         said = self.schedule(address(2), address(3), "--on", "Sat 02:00", "--until", "05:00")
-        self.assertRegex(said, r"Next: Sat \d{4}-\d{2}-\d{2} 02:00:00 UTC\n.*scheduled, once\.")
+        self.assertRegex(said, r"Next: Sat \d{4}-\d{2}-\d{2} 02:00:00 UTC\nWindow: 3h 0min, until Sat \S+ 05:00:00 UTC\n"
+                               r".*scheduled, once\.")
+        self.assertNotIn("warning: the window", said)
         listed = self.dhetcd("list").stdout
         self.assertIn(f"{address(2)},{address(3)}", listed.splitlines()[-1])
         self.assertIn(f"dhetcd-add@{address(2)}.timer", self.timers())
@@ -105,6 +107,17 @@ class Schedule(LabCase):
         self.unschedule(address(2))
         self.assert_no_schedule()
         self.assert_unchanged(self.before, self.list_before)
+
+    def test_2_date_in_another_time_zone(self):
+        """The date is 07:00 on the host's clock, so 05:00 is the next day's."""
+        argv = (address(2), "--no-check", "--on", "2098-01-04 02:00 America/New_York", "--until", "05:00")
+        said = self.schedule(*argv)
+        self.unschedule(address(2))
+        self.assertIn("Window: 22h 0min, until Sun 2098-01-05 05:00:00 UTC\n", said)
+        self.assertIn("warning: the window lasts 22h", said)
+        done = self.dhetcd("schedule", "--json=short", *argv)
+        self.unschedule(address(2))
+        self.assertEqual(json.loads(done.stdout)["window_usec"], 22 * 3600 * 10**6)
 
     def test_3_window_too_short(self):
         said = self.schedule(address(2), "--on", "Sat 02:00:00", "--until", "02:00:05", expect=REFUSED)
