@@ -105,6 +105,8 @@ echo MAIL_TO=admin@example.com >>/etc/dhetcd/notify.conf
 systemctl daemon-reload
 ```
 
+_WEBHOOK=URL_ in that file gets the job as JSON. With neither setting, the unit only logs a warning.
+
 # METRICS
 
 On a host with the textfile collector of *node_exporter* (*TextfileDirectory=* of *dhetcd.conf*(5)):
