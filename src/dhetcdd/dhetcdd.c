@@ -70,14 +70,23 @@ static int open_loop(Daemon *d) {
 }
 
 static int open_daemon_bus(Daemon *d) {
+        const char *name;
         int r;
 
         r = sd_bus_open_system(&d->bus);
-        if (r >= 0)
-                r = sd_bus_attach_event(d->bus, d->event, SD_EVENT_PRIORITY_NORMAL);
-        if (r >= 0)
-                r = sd_bus_set_exit_on_disconnect(d->bus, true);
-        return r;
+        if (r < 0)
+                return r;
+
+        /* This completes the login, which the bus would time out while many records are read from a slow disk. */
+        r = sd_bus_get_unique_name(d->bus, &name);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_attach_event(d->bus, d->event, SD_EVENT_PRIORITY_NORMAL);
+        if (r < 0)
+                return r;
+
+        return sd_bus_set_exit_on_disconnect(d->bus, true);
 }
 
 /* The name comes last: who gets it has everything there. */
@@ -130,5 +139,7 @@ int main(int argc, char **argv) {
                 fprintf(stderr, "dhetcdd ends early: %s\n", strerror(-r));
                 return EXIT_FAILURE;
         }
+        if (r != EXIT_SUCCESS && sd_bus_is_open(d.bus) <= 0)
+                fprintf(stderr, "dhetcdd ends early: the system bus closed the connection\n");
         return r;
 }

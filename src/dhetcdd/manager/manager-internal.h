@@ -42,6 +42,7 @@ struct Manager {
         sd_bus_slot *vtable_slot, *subscribe_slot;
         sd_event_source *dispatch_source; /* deferred: dispatch() never runs inside a method call */
         sd_event_source *wait_source;     /* when the next waiting job has waited too long */
+        sd_event_source *prune_source;    /* when pruning continues */
         sd_event_source *gather_source;   /* when the job that others may join is begun */
         sd_event_source *save_source;     /* when to write again what the disk did not take */
 };

@@ -18,6 +18,7 @@
         "does it now"
 
 #define PRUNED_AT_ONCE 16U /* jobs; then calls are answered, and the watchdog is fed */
+#define PRUNE_PAUSE_USEC (50 * USEC_PER_MSEC)
 
 static void dispatch(Manager *m);
 
@@ -145,6 +146,19 @@ static void advance(Manager *m, Job *j) {
         manager_end_job(m, j, begun ? JOB_STUCK : JOB_REFUSED, text ?: strerror(-r));
 }
 
+static int on_wait_over(sd_event_source *source, uint64_t usec, void *userdata) {
+        dispatch(userdata);
+        return 0;
+}
+
+/* Not manager_kick(): a deferred source that enables itself again always runs before the bus, and the bus daemon
+ * closes a new connection that is not served. If the timer cannot be set, the next change of a job continues. */
+static void prune_later(Manager *m) {
+        m->prune_source = sd_event_source_unref(m->prune_source);
+        (void) sd_event_add_time(m->event, &m->prune_source, CLOCK_BOOTTIME, now_boot() + PRUNE_PAUSE_USEC,
+                                 USEC_PER_MSEC, on_wait_over, m);
+}
+
 static void prune(Manager *m) {
         _cleanup_(config_freep) Config *config = NULL;
         Job *j;
@@ -156,7 +170,7 @@ static void prune(Manager *m) {
                 int r;
 
                 if (n >= PRUNED_AT_ONCE)
-                        return manager_kick(m);
+                        return prune_later(m);
                 r = job_check_records(j, m->jobs_dir, &why);
                 if (r < 0) {
                         log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
@@ -171,11 +185,6 @@ static void prune(Manager *m) {
                                   "The records of job %s could not be removed: %s", j->id, strerror(-r));
                 job_queue_remove(&m->queue, j);
         }
-}
-
-static int on_wait_over(sd_event_source *source, uint64_t usec, void *userdata) {
-        dispatch(userdata);
-        return 0;
 }
 
 static void end_expired(Manager *m) {
@@ -296,6 +305,7 @@ Manager *manager_free(Manager *m) {
         sd_bus_slot_unref(m->subscribe_slot);
         sd_event_source_unref(m->dispatch_source);
         sd_event_source_unref(m->wait_source);
+        sd_event_source_unref(m->prune_source);
         sd_event_source_unref(m->gather_source);
         sd_event_source_unref(m->save_source);
         polkit_free(m->polkit);

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""dhetcdd's own duties, on one host: pruning, notifying."""
+
+import json
+import unittest
+
+from support import REFUSED, SUCCEEDED, WARNING, LabCase
+
+
+class Daemon(LabCase):
+    seconds, independent = 15, True
+    lab_options = {"hosts": 1, "members": 1}
+
+    def test_answers_while_it_prunes(self):
+        """The bus closes a connection that is not served, which once ended dhetcdd after KeepBackups= was lowered."""
+        done = self.dhetcd("backup")
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        backup, jobs = self.newest_job(), self.lab.host("dh1").path("/var/lib/dhetcd/jobs")
+        self.lab.exec("dh1", ["systemctl", "stop", "dhetcdd"])
+        for number in range(1, 4001):
+            old = {**backup, "job": f"{number:08x}", "queued_usec": backup["queued_usec"] - number}
+            (jobs / old["job"]).mkdir()
+            (jobs / old["job"] / "job.json").write_text(json.dumps(old))
+
+        def old_backups():
+            return sorted(path.name for path in jobs.glob("00000???") if path.name != backup["job"])
+
+        self.lab.exec("dh1", ["busctl", "get-property", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager",
+                              "RunningJob"])
+        self.assertGreater(len(old_backups()), 6, "the answer came only after the pruning")
+        self.wait("KeepBackups= are left", lambda: len(old_backups()) <= 6, 300)
+        self.assertEqual(old_backups(), [f"{number:08x}" for number in range(1, 7)])
+        self.assertEqual(self.job(backup["job"])["state"], "succeeded")
+        self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-pNRestarts", "dhetcdd"]).stdout, "0\n")
+
+    def test_notification_without_settings(self):
+        self.lab.exec("dh1", ["cp", "/usr/share/dhetcd/notify/dhetcd-notify@.service", "/etc/systemd/system/"])
+        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
+        self.add("10.128.1.99", expect=REFUSED)
+        job = self.newest_job()["job"]
+        self.wait("the unit has warned", lambda: f"Nobody was notified of job {job}" in self.lab.journal(
+            "dh1", "--identifier=dhetcd-notify", f"--priority={WARNING}"), 60)
+        state = ["systemctl", "show", "--value", "-pActiveState", f"dhetcd-notify@{job}"]
+        self.wait("the unit has ended well", lambda: self.lab.exec("dh1", state).stdout == "inactive\n", 60)
+
+
+if __name__ == "__main__":
+    unittest.main()
