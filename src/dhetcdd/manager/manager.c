@@ -9,6 +9,7 @@
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "bus/names.h"
+#include "dhetcdd/job-steps.h"
 #include "disk/lock-file.h"
 #include "manager-internal.h"
 
@@ -41,6 +42,23 @@ static void revert_ended(Manager *m, Job *j, TxnState state, const char *reason)
         }
 }
 
+/* A job whose nodes are all members already skips every step but the installer's. No other job skips "lock". */
+static const char *success_text(const Manager *m, const Job *j) {
+        _cleanup_free_ char *dir = job_dir(j, m->jobs_dir);
+        _cleanup_json_ json_t *records = NULL, *steps = NULL;
+        const JobTraits *traits = job_traits(j->kind);
+
+        if (!traits->adds || !dir || txn_log_read(dir, &records, NULL, NULL) < 0)
+                return traits->job_did;
+
+        steps = job_steps(records);
+        if (!streq(json_get_string(json_find(steps, "step", "lock"), "state"), "skipped"))
+                return traits->job_did;
+        if (j->kind == JOB_GROW)
+                return "installed; already in the etcd cluster, so no member was added";
+        return "already in the etcd cluster; nothing was changed";
+}
+
 static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason) {
         _cleanup_free_ char *nodes = strv_join(j->nodes, ", "), *text = NULL;
 
@@ -48,7 +66,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
                 return revert_ended(m, j, state, reason);
         switch (state) {
         case TXN_SUCCEEDED:
-                text = format("%s: %s", nodes ?: "nodes", job_traits(j->kind)->job_did);
+                text = format("%s: %s", nodes ?: "nodes", success_text(m, j));
                 manager_end_rescued(m, j);
                 if (job_traits(j->kind)->adds)
                         manager_end_schedules(m, j->nodes);

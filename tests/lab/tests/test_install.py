@@ -373,6 +373,7 @@ class GrowWhole(InstallerCase):
         said = self.grow(address(2), address(3))
         self.assertNotIn("+DH_NODE", said)
         self.assertIn("the nodes are members of the cluster already", said)
+        self.assertIn("no member was added", self.newest_job()["text"])
         self.assertIn("Installation complete", said)
         self.assertEqual(self.lab.read("dh1", CNF), self.lab.read("dh1", INSTALLED))
 

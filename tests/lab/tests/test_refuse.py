@@ -117,6 +117,10 @@ class Refuse(LabCase):
         done = self.dhetcd("add", address(2))  # it is what was asked for
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("the nodes are members of the cluster already", done.stdout)
+        job = self.newest_job()
+        self.assertEqual(job["text"], f"{address(2)}: already in the etcd cluster; nothing was changed")
+        self.assertEqual(self.dhetcd("rollback", "--yes", job["job"]).returncode, REFUSED)
+        self.assert_voters(2)
 
     def test_own_address(self):
         self.refused(address(1), says=[
