@@ -38,6 +38,7 @@ else
       '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'record-format' : [[], [txn, disk]],
     'rescue-snapshot' : [[], jobs],
+    'roster' : [[], jobs],
     'schedule' : [[], disk],
     'snapshot' : [['snapshot-fixture.c'], txn],
     'snapshot-damage' : [['snapshot-fixture.c'], txn],

@@ -6,7 +6,8 @@
 
 #include "basic/error.h"
 
-#define LATE_REQUEST (8 * USEC_PER_SEC) /* etcd gives a request up after five seconds and two elections */
+/* etcd gives a request up after five seconds and two election timeouts. The sixth second is a margin. */
+#define LATE_REQUEST (6 * USEC_PER_SEC)
 
 /* ---- who is there ---- */
 
@@ -131,14 +132,18 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, c
 }
 
 void cluster_note_late(Work *w) {
-        w->late_until = now_boot() + LATE_REQUEST;
+        w->late_since = now_boot();
 }
 
 int cluster_wait_late(Work *w, char **reterr) {
-        if (now_boot() < w->late_until)
+        uint64_t until = w->late_since + LATE_REQUEST + 2 * roster_election_timeout(&w->roster), now = now_boot();
+
+        if (w->late_since == 0)
+                return 0;
+        if (now < until)
                 work_progress(w, "waiting %u s: what etcd was asked and has not answered may still happen",
-                              (unsigned) ((w->late_until - now_boot()) / USEC_PER_SEC) + 1);
-        while (now_boot() < w->late_until) {
+                              (unsigned) ((until - now) / USEC_PER_SEC) + 1);
+        while (now_boot() < until) {
                 int r = work_sleep(w, POLL_INTERVAL);
 
                 if (r < 0)

@@ -5,6 +5,9 @@
 #include "basic/error.h"
 #include "work.h"
 
+#define ELECTION_DEFAULT_MSEC 1000U
+#define ELECTION_MAX_MSEC 50000U /* etcd refuses to start with more */
+
 static void host_done(Host *h) {
         host_client_free(h->client);
         free(h->address);
@@ -24,6 +27,23 @@ void roster_done(Roster *roster) {
         free(roster->hosts);
         free(roster->cluster_id);
         *roster = (Roster){};
+}
+
+uint64_t roster_election_timeout(const Roster *roster) {
+        uint64_t longest = roster->saved_election_usec / USEC_PER_MSEC;
+
+        for (size_t i = 0; i < roster->n_hosts; i++) {
+                const char *value = json_get_string(roster->hosts[i].facts.config.all_settings, "election-timeout");
+                uint64_t msec = value ? strtoull(value, NULL, 0) : 0;
+
+                if (msec > longest)
+                        longest = msec;
+        }
+        if (longest < ELECTION_DEFAULT_MSEC)
+                longest = ELECTION_DEFAULT_MSEC;
+        if (longest > ELECTION_MAX_MSEC)
+                longest = ELECTION_MAX_MSEC;
+        return longest * USEC_PER_MSEC;
 }
 
 static bool is_in_set(const Host *h, HostSet set) {

@@ -56,9 +56,13 @@ typedef struct Roster {
         char *cluster_id; /* the vendor's, not etcd's */
         Host *hosts;      /* members and the job's nodes by node number, then this host where it is no node */
         size_t n_hosts;
+        uint64_t saved_election_usec; /* as plan.json has it, for a recovery, which has no facts of the hosts */
 } Roster;
 
 void roster_done(Roster *roster);
+
+/* Returns the longest election timeout of the hosts' etcd, and at least etcd's default of one second. */
+uint64_t roster_election_timeout(const Roster *roster);
 
 /* Returns whether the host had a vote before the job, and still has it. */
 static inline bool host_is_member(const Host *h) {

@@ -45,7 +45,7 @@ struct Work {
         int installer_cancel_fd; /* the same for the vendor's installer, also after the point of no return */
 
         EtcdClient *etcd;
-        uint64_t late_until; /* CLOCK_BOOTTIME: until then a change of members that etcd has not answered may come */
+        uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */
 
         /* What the preflight and the backup have found. */
         size_t present;          /* members of the cluster, where all of the nodes vote already; else 0 */
