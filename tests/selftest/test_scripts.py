@@ -114,6 +114,13 @@ class Run(TreeCase):
             self.assertEqual(self.calls(), [*expected, "lab/run-tests --seed 7 --jobs 4 --resume"])
             self.assertIn("(earlier, at ", said)
 
+    def test_all(self):
+        self.program("crash/run", '[ "$1" != --list ] || echo kills mutants')
+        self.call("tests/run", "--all", "--seed", "7", "package", "crash", "lab")
+        self.assertEqual(self.calls(), [
+            "check/packaging 8", "check/packaging 9", "lab/run-tests --seed 7 --jobs 4 --all", "crash/run --list",
+            "crash/run --all --only kills --seed 7", "crash/run --all --only mutants --seed 7"])
+
     def test_a_lab_that_cannot_run_is_no_success(self):
         self.write("tests/lab/lab", "#!/bin/sh\necho 'not root'; exit 77\n")
         said = self.call("tests/run", "lab", "matrix")
