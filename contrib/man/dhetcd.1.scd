@@ -396,6 +396,21 @@ outcome is printed.
 *130*, *143*
 	Left before the end of the job, for ^C or SIGTERM: it goes on.
 
+# LIMITS
+
+A file or request beyond one of these limits is refused.
+
+- A job has at most 16 nodes. At most 64 jobs wait or run on one host.
+- _config.yaml_: 1 MiB, 4096 values.
+- _cluster.cnf_: 1 MiB, 5000 lines, 999 nodes.
+- The configuration package: 16 MiB; unpacked, 64 MiB and 4096 entries.
+- A file of certificates, and _known_hosts_: 1 MiB.
+- A password: 4 KiB.
+- A job's log: 16 MiB. Each of its other records: 8 MiB.
+
+A snapshot of a host's configuration holds at most 20000 entries, 1 GiB and 32 levels of directories. What lies beyond is left
+out of it.
+
 # ENVIRONMENT
 
 *NO_COLOR*

@@ -50,6 +50,20 @@ int fail_prefix(char **reterr, int error, const char *format, ...) {
         return error;
 }
 
+int fail_to_read(char **reterr, int error, const char *path, size_t max) {
+        static const char *const units[] = { "bytes", "KiB", "MiB" };
+        size_t unit = 0;
+
+        if (error == -EBADFD)
+                return fail(reterr, error, "%s cannot be read: it is no regular file", path);
+        if (error != -EFBIG)
+                return fail(reterr, error, "%s cannot be read: %s", path, strerror(-error));
+
+        for (; max >= 1024 && max % 1024 == 0 && unit + 1 < ELEMENTSOF(units); unit++)
+                max /= 1024;
+        return fail(reterr, error, "%s cannot be read: it is larger than the limit of %zu %s", path, max, units[unit]);
+}
+
 int fail_also(char **reterr, int first, int error, const char *why) {
         char *text = NULL;
 

@@ -18,6 +18,9 @@ int fail(char **reterr, int error, const char *format, ...) _printf_(3, 4);
 /* Puts "context: " in front of the text in *reterr (strerror(error) where there is none) and returns `error`. */
 int fail_prefix(char **reterr, int error, const char *format, ...) _printf_(3, 4);
 
+/* As fail(), for an error of read_file(): names the path and the cause, which for -EFBIG is the limit `max`. */
+int fail_to_read(char **reterr, int error, const char *path, size_t max);
+
 /* Collects the errors of independent attempts: `first` is the result so far, `error` and `why` are this attempt's.
  * Returns the first error, and appends the text to *reterr unless it is there already. */
 int fail_also(char **reterr, int first, int error, const char *why);

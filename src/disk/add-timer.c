@@ -67,7 +67,7 @@ static int parse_schedule_file(const char *path, const char *node, json_t **ret,
 
         r = read_file(path, DROPIN_SIZE_MAX, /* follow= */ false, &text, NULL);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, DROPIN_SIZE_MAX);
         record = strstr(text, "\n# {");
         v = record ? json_loads(record + 3, JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, NULL) : NULL;
         r = record_take_format(v, path, reterr);

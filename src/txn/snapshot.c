@@ -27,7 +27,7 @@ static int read_info(const char *path, json_t **ret, char **reterr) {
 
         if (r < 0)
                 return r == -ENOENT ? fail(reterr, r, "there is no snapshot %s", path)
-                                    : fail(reterr, r, "%s cannot be read: %s", info ?: path, strerror(-r));
+                                    : fail_to_read(reterr, r, info ?: path, INFO_SIZE_MAX);
         v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
         r = record_take_format(v, info, reterr);
         if (r < 0)

@@ -171,7 +171,7 @@ int txn_log_read(const char *dir, json_t **ret, bool *ret_torn, char **reterr) {
         if (r == -ENOENT)
                 size = 0;
         else if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, TXN_LOG_SIZE_MAX);
 
         r = parse_log(path, text, size, ret, &good, sum, reterr);
         if (r < 0)
@@ -223,7 +223,7 @@ int txn_log_open(const char *dir, bool create, TxnLog **ret, char **reterr) {
 
         r = read_file(l->path, TXN_LOG_SIZE_MAX, false, &text, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", l->path, strerror(-r));
+                return fail_to_read(reterr, r, l->path, TXN_LOG_SIZE_MAX);
         r = parse_log(l->path, text, size, &l->records, &l->size, l->sum, reterr);
         if (r < 0)
                 return r;

@@ -7,6 +7,7 @@
 #include "test-util.h"
 
 #include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "basic/string-util.h"
 
 static char dir[] = "/tmp/test-fs-XXXXXX";
@@ -96,10 +97,21 @@ static void test_remove_any_tree(void **state) {
         assert_true(is_there("outside"));
 }
 
+static void test_limit_is_named(void **state) {
+        _cleanup_free_ char *path = format("%s/job.json", dir), *why = NULL;
+        json_t *v = NULL;
+
+        assert_return_code(write_file_durable(path, "", 0, 0600, (uid_t) -1, (gid_t) -1), 0);
+        assert_return_code(truncate(path, 8 * 1024 * 1024 + 1), 0);
+        assert_int_equal(json_file_read(path, &v, &why), -EFBIG);
+        assert_non_null(strstr(why, "job.json cannot be read: it is larger than the limit of 8 MiB"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(test_unfinished, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_leftovers_of_one_file, make_dir, drop_dir),
+                cmocka_unit_test_setup_teardown(test_limit_is_named, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_remove_any_tree, make_dir, drop_dir),
         };
 

@@ -230,6 +230,8 @@ static void expect_read(const char *name, int expected) {
         assert_null(text);
         assert_non_null(strstr(why, dir));
         assert_null(strstr(why, "secret"));
+        if (expected == -EFBIG)
+                assert_non_null(strstr(why, "it is larger than the limit of 16 bytes"));
 }
 
 /* Who may not read a file does not have root read it for him. */

@@ -39,7 +39,7 @@ int json_file_read(const char *path, json_t **ret, char **reterr) {
         if (r == -ENOENT || r == -ENOMEM)
                 return r;
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, FILE_SIZE_MAX);
         v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
         if (!v)
                 return fail(reterr, -EBADMSG, "%s is damaged", path);

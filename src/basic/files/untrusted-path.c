@@ -216,11 +216,13 @@ int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_si
                 r = -EPERM;
         else
                 r = read_open_file(fd, max, ret, ret_size);
-        return r < 0 ? fail(reterr, r, "%s cannot be read: %s", path,
-                            r == -EPERM    ? "a symbolic link that root did not make leads to another user's file"
-                            : r == -EBADFD ? "it is no regular file"
-                                           : strerror(-r))
-                     : 0;
+        if (r == -EPERM)
+                return fail(reterr, r,
+                            "%s cannot be read: a symbolic link that root did not make leads to another user's file",
+                            path);
+        if (r < 0)
+                return fail_to_read(reterr, r, path, max);
+        return 0;
 }
 
 int untrusted_path_make(const char *path, mode_t mode) {

@@ -198,18 +198,22 @@ static int confirm_keys(Trust *t) {
 
 /* ---- the file ---- */
 
-static int read_known_hosts(const char *path, char **ret) {
+static int read_known_hosts(const char *path, char **ret, char **reterr) {
         int r = read_file(path, KNOWN_HOSTS_SIZE_MAX, true, ret, NULL);
 
-        if (r == -ENOENT)
+        if (r == -ENOENT) {
                 *ret = strdup("");
-        return r == -ENOENT ? (*ret ? 0 : -ENOMEM) : r;
+                return *ret ? 0 : -ENOMEM;
+        }
+        if (r < 0)
+                return fail_to_read(reterr, r, path, KNOWN_HOSTS_SIZE_MAX);
+        return 0;
 }
 
 /* Replaces our own file by what `edit` makes of it (NULL on OOM). Two at once must not lose each other's lines. */
 static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *text)) {
         const char *path = t->config->ssh_known_hosts_file;
-        _cleanup_free_ char *copy = strdup(path), *text = NULL, *edited = NULL;
+        _cleanup_free_ char *copy = strdup(path), *text = NULL, *edited = NULL, *why = NULL;
         const char *dir = copy ? dirname(copy) : NULL;
         int r = dir ? mkdir_durable(dir, 0755) : -ENOMEM;
         _cleanup_close_ int lock = r < 0 ? -EBADF : open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -217,7 +221,7 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
         if (r >= 0 && (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0))
                 r = -errno;
         if (r >= 0)
-                r = read_known_hosts(path, &text);
+                r = read_known_hosts(path, &text, &why);
         edited = r >= 0 ? edit(t, text) : NULL;
         if (r >= 0 && !edited)
                 r = -ENOMEM;
@@ -232,7 +236,7 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
         if (r >= 0)
                 return EXIT_DONE;
         fprintf(stderr, "dhetcd: %s could not be changed: %s\n", path,
-                r == -EWOULDBLOCK ? "another \"dhetcd trust\" is at work; try again" : strerror(-r));
+                r == -EWOULDBLOCK ? "another \"dhetcd trust\" is at work; try again" : error_text(why, r));
         return EXIT_FAILED;
 }
 
@@ -321,11 +325,15 @@ static int remove_trust(const Trust *t) {
 static int list_file(const char *path, json_t *array) {
         _cleanup_(known_keys_done) KnownKeys keys = {};
         _cleanup_free_ char *text = NULL;
+        _cleanup_free_ char *why = NULL;
         int r;
 
-        r = read_known_hosts(path, &text);
-        if (r >= 0)
-                r = known_keys_read(text, &keys);
+        r = read_known_hosts(path, &text, &why);
+        if (r < 0) {
+                fprintf(stderr, "dhetcd: %s\n", error_text(why, r));
+                return EXIT_FAILED;
+        }
+        r = known_keys_read(text, &keys);
         if (r < 0) {
                 fprintf(stderr, "dhetcd: %s cannot be read: %s\n", path, strerror(-r));
                 return EXIT_FAILED;

@@ -440,7 +440,7 @@ int config_yaml_edit_file(const char *path, const ConfigEdit *edits, size_t n_ed
 
         r = read_file(path, CONFIG_YAML_SIZE_MAX, /* follow= */ false, &text, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, CONFIG_YAML_SIZE_MAX);
 
         changed = config_yaml_edit(text, size, edits, n_edits, &new_text, &new_size, reterr);
         if (changed < 0)

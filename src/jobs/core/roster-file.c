@@ -65,7 +65,7 @@ int work_portable_plan(Work *w, json_t **ret, char **reterr) {
                 return r;
         r = read_file(trust, PEM_SIZE_MAX, false, &authorities, NULL);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", trust, strerror(-r));
+                return fail_to_read(reterr, r, trust, PEM_SIZE_MAX);
 
         *ret = json_pack("{ss sO sO ss sb}", "coordinator", work_this_host(w)->address, "job", job, "plan", plan,
                          "authorities", authorities, "revert", w->revert == REVERT_GOES);

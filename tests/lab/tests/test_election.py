@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The only member of a cluster is restarted for a new CA, and told to elect itself at once. Nothing depends on that."""
 
+import json
 import unittest
 
 from support import ROLLED_BACK, RealHostCase, When, address, members, states
@@ -22,6 +23,8 @@ class Election(RealHostCase):
         self.lengthen_elections()
         self.assertNotIn("election timeout", self.grow())
         self.assertTrue(self.elected_early())
+        plan = json.loads(self.lab.read("dh1", f"/var/lib/dhetcd/jobs/{self.newest_job()['job']}/plan.json"))
+        self.assertEqual(plan["election_timeout_usec"], 5_000_000, "a recovery waits for two of them")
 
     def test_2_masked(self):
         self.lab.exec("dh1", ["systemctl", "mask", "--runtime", UNIT])
