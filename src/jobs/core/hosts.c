@@ -81,9 +81,11 @@ static int relay_host(Work *w, Host *h, char **reterr) {
 }
 
 /* This host's output is in its journal already. During a rollback, other hosts are queried only once they are
- * undone. */
+ * undone. A silent host is left out: with nothing to fetch from it, on_hosts() would record that it answers. */
 static bool should_relay(const Work *w, const Host *h) {
-        return !h->this_host && (!w->reporter.undoing || h->hold == HOLD_UNDONE);
+        if (h->this_host || h->reach == REACH_SILENT)
+                return false;
+        return !w->reporter.undoing || h->hold == HOLD_UNDONE;
 }
 
 /* That lines cannot be had is no reason to do anything else. */

@@ -5,7 +5,7 @@ a healthy cluster again, and can go on."""
 import re
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, RealHostCase, When, address, members, run
+from support import CONF, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, When, address, members, run
 
 STEPS = ("lock", "backup", "generate", "unpack", "trust-new-ca", "add-learner", "start", "sync", "promote", "add-learner-2",
          "start-2", "sync-2", "promote-2", "finish", "verify", "unlock")
@@ -35,10 +35,14 @@ class LostCase(RealHostCase):
         for host in self.lab.hosts:
             self.lab.write(host.name, CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
 
+    def fault(self, step, action):
+        """Soon after the step has begun. What the tests assert must hold wherever the fault falls."""
+        return When(self.lab, step, "intent", action)
+
     def lose(self, step, host):
         """The job's host may be the lost one: the operator then sits at another member."""
         at = "dh2" if host == "dh1" else "dh1"
-        lost = When(self.lab, step, "intent", lambda: self.lab.cut_power(host))
+        lost = self.fault(step, lambda: self.lab.cut_power(host))
         done = self.dhetcd("add", *map(address, self.nodes))
         lost.done()
         if host != "dh1":
@@ -106,6 +110,17 @@ class LostOfFive(LostCase):
     seconds = 80
     lab_options = {"hosts": 5, "members": 3}
     nodes = (4, 5)
+
+
+@each_phase("dh2", "dh4", steps=("lock",))
+class LostBeforeItIsLocked(LostCase):
+    """The job is refused, and cannot know whether its request for the lock has arrived."""
+
+    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+    nodes = (4,)
+
+    def fault(self, step, action):
+        return At(self, f"run.{step}.after-intent", action)
 
 
 if __name__ == "__main__":
