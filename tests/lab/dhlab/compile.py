@@ -95,6 +95,6 @@ def meson(root, work, install, argv, step):
                         "LC_ALL": "C.UTF-8", "CCACHE_DIR": "/ccache", "CCACHE_MAXSIZE": "1G"})
     if done.returncode != 0:
         lines = log.read_text(errors="replace").splitlines()
-        errors = [x for x in lines if "error" in x.lower()][:8] or lines[-8:]
+        errors = [x for x in lines if "error:" in x.lower() or "undefined reference" in x][:8] or lines[-8:]
         raise LabError(f"cannot {step} dhetcd (exit {done.returncode}):\n  " + "\n  ".join(errors),
                        hint=f"less {log}")
