@@ -32,7 +32,8 @@ the login shell there prints before the connection is made does no harm.
 	*dhetcd-ssh* there.
 
 *IdentityFile=*
-	The private key. Default: _/etc/dhetcd/ssh/id_ed25519_ when it is there, else ssh's own.
+	The private key. Default: _/etc/dhetcd/ssh/id_ed25519_ when it is there, else _id_ecdsa_ or _id_rsa_ in that folder, else
+	ssh's own. Where any host is in FIPS mode, Ed25519 does not work: keep one of the other two alone there.
 
 *KnownHostsFile=*
 	The host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.

@@ -188,6 +188,8 @@ static int on_key(void *userdata, const char *section, const char *name, const c
         const char *wrong = NULL;
         int k;
 
+        if (strcasecmp(section, "settle") == 0) /* its name in 0.1.0 */
+                section = "recover";
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 if (strcasecmp(keys[i].section, section) != 0 || strcasecmp(keys[i].name, name) != 0)
                         continue;
@@ -278,17 +280,16 @@ static int set_defaults(Config *c) {
 
 /* What may not stay empty goes back to its default; the identity's default counts only where the file is. */
 static int fill_defaults(Config *c) {
-        int r;
+        static const char *const identities[] = { CONFIG_IDENTITY_FILE("ed25519"), CONFIG_IDENTITY_FILE("ecdsa"),
+                                                  CONFIG_IDENTITY_FILE("rsa") };
 
         if (!c->ssh_user && !(c->ssh_user = strdup("root")))
                 return -ENOMEM;
         if (!c->ssh_known_hosts_file && !(c->ssh_known_hosts_file = strdup(CONFIG_KNOWN_HOSTS_FILE)))
                 return -ENOMEM;
-        if (!c->ssh_identity_file) {
-                r = path_exists(CONFIG_IDENTITY_FILE);
-                if (r > 0 && !(c->ssh_identity_file = strdup(CONFIG_IDENTITY_FILE)))
+        for (size_t i = 0; i < ELEMENTSOF(identities) && !c->ssh_identity_file; i++)
+                if (path_exists(identities[i]) > 0 && !(c->ssh_identity_file = strdup(identities[i])))
                         return -ENOMEM;
-        }
         return 0;
 }
 

@@ -12,7 +12,7 @@
 #define CONFIG_DIR "/etc/dhetcd"
 #define CONFIG_FILE "dhetcd.conf"
 #define CONFIG_DROPIN_DIR "dhetcd.conf.d"
-#define CONFIG_IDENTITY_FILE CONFIG_DIR "/ssh/id_ed25519"
+#define CONFIG_IDENTITY_FILE(type) CONFIG_DIR "/ssh/id_" type
 #define CONFIG_TEXTFILE_DIRECTORY "/var/lib/prometheus/node-exporter"
 #define CONFIG_KNOWN_HOSTS_FILE CONFIG_DIR "/known_hosts"
 

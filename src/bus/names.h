@@ -12,6 +12,7 @@
 #define SYSTEMD_PATH "/org/freedesktop/systemd1"
 #define SYSTEMD_MANAGER "org.freedesktop.systemd1.Manager"
 
+#define DBUS_ERROR_TIMED_OUT "org.freedesktop.DBus.Error.TimedOut" /* a service did not start */
 #define DHETCD_ERROR_BUSY "org.dhetcd1.Error.Busy" /* a host is locked or the queue is busy; names the coordinator */
 #define DHETCD_ERROR_NO_SUCH_JOB "org.dhetcd1.Error.NoSuchJob"
 /* Another host works on the job now, or has ended it. */

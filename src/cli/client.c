@@ -15,7 +15,9 @@ static const struct {
         { SD_BUS_ERROR_NO_REPLY,
           "dhetcdd did not answer; the request may still be carried out: see \"dhetcd list\" and "
           "\"journalctl -u dhetcdd\"" },
-        { "org.freedesktop.DBus.Error.TimedOut",
+        { SD_BUS_ERROR_NAME_HAS_NO_OWNER,
+          "dhetcdd did not start; see \"systemctl status dhetcdd\" and \"journalctl -u dhetcdd\"" },
+        { DBUS_ERROR_TIMED_OUT,
           "dhetcdd did not start; see \"systemctl status dhetcdd\" and \"journalctl -u dhetcdd\"" },
         { SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED,
           "This needs an administrator's authentication; run it as root, or on a terminal without --no-ask-password" },

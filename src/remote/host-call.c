@@ -16,7 +16,8 @@
 #include "ssh-command.h"
 
 #define REMOTE_TEXT_MAX 2048U
-#define DAEMON_TRIES 4U /* a call that kills it each time must have an end */
+#define DAEMON_TRIES 4U        /* a call that kills it each time must have an end */
+#define SSH_GROUP "dhetcd-ssh" /* whose members the bus and polkit let do a job's work */
 #define ANSWER_SIZE_MAX (4U * 1024U * 1024U)
 /* A host that answered before: a link that is down for a moment, an sshd that is restarted. */
 #define RETURN_PAUSE_MSEC 1000
@@ -133,9 +134,15 @@ static int make_message(HostClient *h, const Call *call, sd_bus_message **ret) {
 
 /* ---- failures ---- */
 
+static bool is_denial(const sd_bus_error *e) {
+        return sd_bus_error_has_name(e, SD_BUS_ERROR_ACCESS_DENIED) ||
+               sd_bus_error_has_name(e, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED);
+}
+
 /* What another host says is not trusted: not as long as it likes, and nothing that a terminal would obey. */
 static int error_answer(const HostClient *h, const Call *call, const sd_bus_error *e, char **reterr) {
         _cleanup_free_ char *text = text_limit(e->message ?: "no text", REMOTE_TEXT_MAX, true);
+        _cleanup_free_ char *user = h->command ? ssh_command_user(h->command) : NULL;
         static const struct {
                 const char *name;
                 int error;
@@ -149,7 +156,10 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                 { SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED, -EACCES, NULL },
                 { SD_BUS_ERROR_AUTH_FAILED, -EACCES, NULL },
                 { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "there is no dhetcdd; install dhetcd there" },
-                { SD_BUS_ERROR_NAME_HAS_NO_OWNER, -ENOPKG, "there is no dhetcdd; install dhetcd there" },
+                /* From dbus-broker, where the unit fails; dbus-daemon waits for it until it times out. */
+                { SD_BUS_ERROR_NAME_HAS_NO_OWNER, -ENOPKG,
+                  "dhetcdd failed to start; see there: journalctl -u dhetcdd" },
+                { DBUS_ERROR_TIMED_OUT, -EREMOTEIO, "dhetcdd failed to start; see there: journalctl -u dhetcdd" },
                 { "org.freedesktop.systemd1.NoSuchUnit", -ENOPKG,
                   "there is no dhetcdd.service; install dhetcd there again" },
                 { SD_BUS_ERROR_UNKNOWN_METHOD, -ENOPKG,
@@ -165,6 +175,12 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                   "dhetcdd ended without an answer; see there: journalctl -u dhetcdd" },
         };
 
+        if (user && !streq(user, "root") && !streq(user, SSH_GROUP) && is_denial(e))
+                return fail(
+                        reterr, -EACCES,
+                        "%s: %s may not call %s there (%s). A user other than root has to be in the group " SSH_GROUP
+                        ", also one who may use sudo; run there: usermod -aG " SSH_GROUP " %s",
+                        h->address, user, call->method, text ?: e->name, user);
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (streq(table[i].name, e->name))
                         return fail(reterr, table[i].error, "%s: %s", h->address,
@@ -192,8 +208,11 @@ static const Hint *hint_for(const char *words) {
                 { "Host key verification failed", "its host key is not known; check it and trust it: dhetcd trust",
                   true },
                 { "Permission denied",
-                  "its user does not have our public key in authorized_keys, or our key has a passphrase, which nobody "
-                  "types for a job; try as root:",
+                  "sshd there refuses the login, and its journal says why. Either its rules, such as PermitRootLogin= "
+                  "or "
+                  "AllowUsers=, keep the user out, or its user does not have our public key in authorized_keys, or our "
+                  "key "
+                  "has a passphrase, which nobody types for a job; try as root:",
                   true, true, true },
                 { "connect to host", "see whether it is up, and whether it lets us in; try:", false, true },
                 { "systemd-stdio-bridge", "install systemd's systemd-stdio-bridge on", true },
@@ -225,8 +244,8 @@ static int not_reached(HostClient *h, char **reterr) {
         else if (greeting)
                 r = fail(reterr, -EACCES,
                          "%s: the login there says \"%s\" and ends, instead of running systemd-stdio-bridge. Let User= "
-                         "in "
-                         "dhetcd.conf name one who may run commands there; try: %s true",
+                         "in dhetcd.conf name an account that has a shell there, and is root or in the group " SSH_GROUP
+                         "; try: %s true",
                          h->address, greeting, command ?: "ssh");
         else if (!words)
                 r = fail(reterr, -EHOSTUNREACH, "%s: ssh ended without a word; try: %s systemd-stdio-bridge",

@@ -162,5 +162,15 @@ char *ssh_command_for_key(char *const *argv) {
                 has_key = glob("/root/.ssh/{id_*,config}", GLOB_BRACE, NULL, &found) == 0;
                 globfree(&found);
         }
-        return has_key ? NULL : format("ssh-keygen -t ed25519 -N '' -f %s", identity ?: CONFIG_IDENTITY_FILE);
+        if (has_key)
+                return NULL;
+        /* Every host accepts ECDSA; one in FIPS mode neither makes nor accepts Ed25519. */
+        return format("ssh-keygen -t %s -N '' -f %s", identity && strstr(identity, "ed25519") ? "ed25519" : "ecdsa",
+                      identity ?: CONFIG_IDENTITY_FILE("ecdsa"));
+}
+
+char *ssh_command_user(char *const *argv) {
+        const char *destination = argv[strv_length(argv) - 2];
+
+        return strndup(destination, strcspn(destination, "@"));
 }

@@ -16,3 +16,6 @@ char *ssh_command_to_type(char *const *argv);
 
 /* The command that makes the key that ssh would offer, where there is none; else NULL. Caller frees. */
 char *ssh_command_for_key(char *const *argv);
+
+/* Returns the user as whom the command logs in. Caller frees; NULL on OOM. */
+char *ssh_command_user(char *const *argv);

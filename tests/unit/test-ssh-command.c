@@ -139,7 +139,7 @@ static void test_to_type(void **state) {
                             "ssh -i /nowhere/id -o IdentitiesOnly=yes -o UserKnownHostsFile=/etc/dhetcd/known_hosts "
                             "-p 2222 root@10.128.1.150");
         make = ssh_command_for_key(more);
-        assert_string_equal(make, "ssh-keygen -t ed25519 -N '' -f /nowhere/id");
+        assert_string_equal(make, "ssh-keygen -t ecdsa -N '' -f /nowhere/id");
 }
 
 static void test_wrapper(void **state) {

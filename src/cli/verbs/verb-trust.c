@@ -189,7 +189,7 @@ static int confirm_keys(Trust *t) {
                         t->address);
                 return EXIT_FAILED;
         }
-        fprintf(stderr, "Compare with \"ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\" on the host itself.\n");
+        fprintf(stderr, "Compare with \"cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -\" on the host itself.\n");
         if (asked_yes("Trust it?"))
                 return EXIT_DONE;
         fprintf(stderr, "Nothing was trusted.\n");

@@ -4,9 +4,10 @@
 import re
 import unittest
 
-from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, USAGE, LabCase, address, run
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, USAGE, LabCase, address, run
 
 KEY, KNOWN, PINNED = "/etc/dhetcd/ssh/id_ed25519", "/etc/ssh/ssh_known_hosts", "/etc/dhetcd/known_hosts"
+MADE_KEY = "/etc/dhetcd/ssh/id_ecdsa"  # of a type that hosts in FIPS mode accept, too
 ALLOWED = "/root/.ssh/authorized_keys"
 COMMAND = re.compile(r"(?:: |')((?:dhetcd|journalctl|ssh|ssh-keygen|systemctl) [^\n)]+)")
 
@@ -59,17 +60,46 @@ class Hints(LabCase):
             self.lab.exec("dh1", ["cp", "-a", path, "/root"])
             self.addCleanup(self.lab.exec, "dh1", ["mv", "/root/" + path.split("/")[-1], path])
             self.lab.exec("dh1", ["rm", path])
+        self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", MADE_KEY, MADE_KEY + ".pub"])
         self.type(self.hint("Permission denied", "this host has no key", "authorized_keys there", hosts=2))
         for host in ("dh2", "dh3"):
             self.lab.exec(host, ["cp", "-a", ALLOWED, "/root/allowed"])
             self.addCleanup(self.lab.exec, host, ["mv", "/root/allowed", ALLOWED])
-            self.lab.exec(host, ["tee", "-a", ALLOWED], input=self.lab.read("dh1", KEY + ".pub"))
+            self.lab.exec(host, ["tee", "-a", ALLOWED], input=self.lab.read("dh1", MADE_KEY + ".pub"))
         self.assert_fixed()
 
     def test_key_not_allowed_there(self):
         self.moved("dh3", ALLOWED)
         command = self.hint("Permission denied", "does not have our public key")
         self.assertIn("Permission denied", self.type(command))
+
+    def test_sshd_keeps_the_user_out(self):
+        rules = "/etc/ssh/sshd_config.d/10-test.conf"
+        self.lab.write("dh3", rules, "AllowUsers somebody\n")
+        self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", f"rm {rules}; systemctl restart ssh"])
+        self.lab.exec("dh3", ["systemctl", "restart", "ssh"])
+        self.hint("Permission denied", "its journal says why", "AllowUsers=")
+        self.wait("it does say why", lambda: "not listed in AllowUsers" in self.lab.journal("dh3", "-u", "ssh"))
+
+    def test_ordinary_account(self):
+        for host in ("dh2", "dh3"):
+            self.lab.exec(host, ["useradd", "--create-home", "deploy"])
+            self.lab.exec(host, ["install", "-D", "-m", "644", ALLOWED, "/home/deploy/.ssh/authorized_keys"])
+        self.lab.write("dh1", CONF, "[ssh]\nUser=deploy\n")
+        self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
+        commands = re.findall(r"run there: (usermod [\w -]+)", self.dhetcd("plan", address(3)).stderr)
+        self.assertEqual(commands, ["usermod -aG dhetcd-ssh deploy"] * 2)
+        for host, command in zip(("dh2", "dh3"), commands):
+            self.type(command, host=host)
+        self.assert_fixed()
+
+    def test_daemon_cannot_start(self):
+        broken = "/etc/systemd/system/dhetcdd.service.d/90-test.conf"
+        self.lab.write("dh3", broken, "[Service]\nExecStartPre=/bin/false\n")
+        self.addCleanup(self.lab.exec, "dh3", [
+            "sh", "-c", f"rm {broken}; systemctl daemon-reload; systemctl reset-failed; systemctl restart dhetcdd"])
+        self.lab.exec("dh3", ["sh", "-c", "systemctl stop dhetcdd; systemctl daemon-reload"])
+        self.assertIn("Failed to start", self.type(self.hint("see there: journalctl -u dhetcdd") + " --no-pager", host="dh3"))
 
     def test_host_key_not_known(self):
         known = self.lab.read("dh1", KNOWN)

@@ -5,3 +5,5 @@ dhetcd_address: "{{ ansible_default_ipv4.address | default(ansible_host) }}"
 dhetcd_ssh_user: root
 dhetcd_operators: ""
 dhetcd_settings: {}
+dhetcd_key_type: "{{ 'ecdsa' if ansible_play_hosts_all | map('extract', hostvars)
+  | map(attribute='ansible_fips', default=false) | select | list else 'ed25519' }}"

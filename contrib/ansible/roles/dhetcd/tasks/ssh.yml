@@ -8,13 +8,15 @@
 
 - name: The hosts on which jobs are started have a key
   ansible.builtin.command:
-    cmd: ssh-keygen -q -t ed25519 -N "" -C dhetcd@{{ inventory_hostname }} -f /etc/dhetcd/ssh/id_ed25519
-    creates: /etc/dhetcd/ssh/id_ed25519
+    cmd: >-
+      ssh-keygen -q -t {{ dhetcd_key_type }} -N "" -C dhetcd@{{ inventory_hostname }}
+      -f /etc/dhetcd/ssh/id_{{ dhetcd_key_type }}
+    creates: /etc/dhetcd/ssh/id_{{ dhetcd_key_type }}
   when: inventory_hostname in dhetcd_job_hosts
 
 - name: That key is read
   ansible.builtin.slurp:
-    src: /etc/dhetcd/ssh/id_ed25519.pub
+    src: /etc/dhetcd/ssh/id_{{ dhetcd_key_type }}.pub
   register: dhetcd_key
   when: inventory_hostname in dhetcd_job_hosts and not ansible_check_mode
 
