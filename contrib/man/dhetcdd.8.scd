@@ -85,6 +85,9 @@ When a host is released, and when it is started, *dhetcdd* removes the records a
 *KeepDays=* of that host's own *dhetcd.conf*(5), and what no snapshot needs any more. Those of the job that has locked the host are
 kept, however old.
 
+Each record carries the version of its format. One that is damaged, or of a newer format, is never removed: *dhetcd list* and
+*dhetcd show* report it. Nor are the jobs of dhetcd 0.1.0 removed. See _/usr/share/doc/dhetcd/upgrading.md_.
+
 # REMOVAL
 
 The package is not removed while a job is open or has locked this host. With it go the schedules of this host
@@ -92,6 +95,9 @@ and _dhetcd.prom_. Settings, keys and records stay (_/etc/dhetcd_, _/var/lib/dhe
 as Debian's packages do with what is theirs, or, after an RPM, which knows no purge, until somebody removes them (an edited _dhetcd.conf_ is _dhetcd.conf.rpmsave_ then). With a purge the
 private key in _/etc/dhetcd/ssh_ is gone as well (to keep it, do not purge); what other hosts have in _authorized_keys_ of it is for
 nobody any more. The user and the group stay in any case.
+
+No removal deletes a backup of etcd's data. A purge moves them to _/var/backups/dhetcd/JOB.snapshot_, and says so; *dhetcd rescue
+\--from-snapshot=* takes such a file.
 
 # NOTIFICATION
 
@@ -226,6 +232,11 @@ it until a key is in
 _/var/lib/dhetcd-ssh/.ssh/authorized_keys_. Let that open the bus, and nothing else:
 
 	restrict,command="systemd-stdio-bridge" ssh-ed25519 AAAA... dhetcd@dh1
+
+That line needs the account's shell. Where system accounts must have _nologin_, or sshd admits only certain users, log in as an
+ordinary account instead: name it in _User=_, give it that line, and on every host run the command below. sudo is not used.
+
+	usermod -aG dhetcd-ssh USER
 
 For another group of operators, copy the rules to _/etc/polkit-1/rules.d_ and change its name there. The copy holds besides the
 original, which without members and keys allows nothing.

@@ -48,6 +48,17 @@ ninja -C obj
 %install
 DESTDIR=%{buildroot} meson install -C obj --no-rebuild
 
+# Only 0.1.0 can end the jobs that it has begun.
+%pre
+if [ "$1" -gt 1 ] && dhetcd --version 2>/dev/null | grep -q '^dhetcd 0\.'; then
+    for open in /var/lib/dhetcd/jobs/*/open /var/lib/dhetcd/host/lock.json; do
+        [ -e "$open" ] || continue
+        echo "dhetcd is not upgraded: a job of 0.1.0 is open, or has locked this host ($open)." >&2
+        echo "See it, and end it, first: dhetcd list; dhetcd settle JOB" >&2
+        exit 1
+    done
+fi
+
 # What %%systemd_post and %%sysusers_create_package come to, in words that every rpm knows: the preset says what is enabled when
 # it is new here; later that is the administrator's.
 %post
@@ -77,6 +88,13 @@ fi
 # Settings and keys (/etc/dhetcd, /var/lib/dhetcd-ssh) and records (/var/lib/dhetcd) stay: rpm has no purge. So do the user and
 # the group.
 %postun
+if [ "$1" = 0 ]; then
+    for backup in /var/lib/dhetcd/jobs/*/etcd.snapshot /var/lib/dhetcd/jobs/*/*/etcd.snapshot; do
+        [ -f "$backup" ] || continue
+        echo "dhetcd: The backups of etcd's data stay in /var/lib/dhetcd/jobs." >&2
+        break
+    done
+fi
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
     journalctl --update-catalog || :
@@ -84,7 +102,7 @@ fi
 
 %files
 %license LICENSE
-%doc README.md NEWS.md
+%doc README.md NEWS.md contrib/docs/*.md
 %config(noreplace) /etc/dhetcd/dhetcd.conf
 /usr/bin/dhetcd
 /usr/libexec/dhetcd

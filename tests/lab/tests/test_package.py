@@ -195,8 +195,12 @@ class Package(LabCase):
         self.assertNotRegex(done.stderr, "(?i)warning|error|fail")
         self.assertEqual((self.enabled("dh1")[1], self.timer("dh1")), ("disabled", "inactive"))
         self.lab.exec("dh1", ["rm", opened])
+        self.assertEqual(self.dhetcd("backup").returncode, SUCCEEDED)
+        backup = self.lab.host("dh1").path(f"/var/lib/dhetcd/jobs/{self.newest_job()['job']}/etcd.snapshot")
         done = by_rpm("-e", "dhetcd")
         self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("The backups of etcd's data stay in /var/lib/dhetcd/jobs", done.stderr)
+        self.assertTrue(backup.exists())
         left = {p for p in self.everything("dh1") - before if not p.startswith("/var/lib/dhetcd")}
         self.assertEqual(left, {"/usr/share/licenses"})  # on Red Hat's hosts it is there
 
@@ -256,12 +260,15 @@ class Package(LabCase):
         self.assertEqual(timers.stdout, "")
         self.assertTrue(self.lab.host("dh1").path("/var/lib/dhetcd/jobs").exists())
         self.assertTrue(self.lab.host("dh1").path("/etc/dhetcd/dhetcd.conf.d/50-mine.conf").exists())
-        self.dpkg("dh1", "--purge", "dhetcd")
+        backups = {f"{p.parent.name}.snapshot": p.read_bytes()
+                   for p in self.lab.host("dh1").path("/var/lib/dhetcd/jobs").glob("*/etcd.snapshot")}
+        self.assertIn(f"({len(backups)}) were moved to /var/backups/dhetcd", self.dpkg("dh1", "--purge", "dhetcd").stderr)
+        self.assertEqual({p.name: p.read_bytes() for p in self.lab.host("dh1").path("/var/backups/dhetcd").iterdir()}, backups)
         for path in ("/etc/dhetcd", SSH_KEYS):
             self.assertFalse(self.lab.host("dh1").path(path).exists(), path)
         self.assertEqual(self.everything("dh1") - before, set())
 
-    def play(self):
+    def play(self, *options):
         """What changed on each host, as Ansible counts it."""
         hosts = "".join(f"{h.name} ansible_host={h.address} dhetcd_address={h.address}\n" for h in self.lab.hosts)
         (self.work / "hosts").write_text(hosts)
@@ -269,7 +276,7 @@ class Package(LabCase):
         ssh = f"-o UserKnownHostsFile={self.lab.dir}/known_hosts -o ControlMaster=no"
         done = self.lab.net.exec(
             ["ansible-playbook", "-i", self.work / "hosts", "-u", "root", "--private-key",
-             self.lab.dir / "keys/id_ed25519", "--ssh-common-args", ssh, self.work / "play.yml"],
+             self.lab.dir / "keys/id_ed25519", "--ssh-common-args", ssh, *options, self.work / "play.yml"],
             timeout=300, check=False, env={
                 "PATH": os.environ["PATH"], "HOME": str(self.work), "LC_ALL": "C.UTF-8",
                 "ANSIBLE_ROLES_PATH": str(TREE / "contrib/ansible/roles"), "ANSIBLE_NOCOLOR": "1",
@@ -303,6 +310,15 @@ class Package(LabCase):
                                      address(2)], check=False, timeout=180)
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         self.assert_voters(2)
+
+        # With what FIPS mode allows: a host takes no Ed25519, for its own key or a user's.
+        self.lab.exec("dh2", ["ssh-keygen", "-q", "-t", "ecdsa", "-N", "", "-f", "/etc/ssh/ssh_host_ecdsa_key"], check=False)
+        self.play("-e", "dhetcd_key_type=ecdsa")
+        self.lab.write("dh2", "/etc/ssh/sshd_config.d/10-test.conf", "HostKey /etc/ssh/ssh_host_ecdsa_key\n"
+                       "HostKeyAlgorithms ecdsa-sha2-nistp256\nPubkeyAcceptedAlgorithms ecdsa-sha2-nistp256\n")
+        self.lab.exec("dh2", ["systemctl", "restart", "ssh"])
+        done = self.dhetcd("doctor")
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
 
 
 if __name__ == "__main__":
