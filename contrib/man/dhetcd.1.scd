@@ -370,6 +370,10 @@ An option is refused (exit code 2) by a verb that does not take it.
 *--unit* and *--scheduled* are for *dhetcd-add@.service*(8), *dhetcd-scheduled@.service*, *dhetcd-backup.service* and *dhetcd-recover.service*: the present step goes to *systemctl status*, only the
 outcome is printed.
 
+*--policy=*_all_|_keep_
+	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: deprecated, as is the verb "settle" for *recover*; both are of dhetcd
+	0.1.0. With _keep_, *add* runs one job for each node. See _/usr/share/doc/dhetcd/upgrading.md_.
+
 # EXIT STATUS
 
 *0*

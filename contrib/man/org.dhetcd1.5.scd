@@ -74,7 +74,8 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 	*StartJob* with what was scheduled under its first node: what *dhetcd-scheduled@.service* calls. polkit: *org.dhetcd1.add-node*
 
 *ListSchedules*() → (_s_ json)
-	An array of objects: *nodes*, *options*, *on*, *until*, *uid*, *next_usec* (0: not known).
+	An array of objects: *nodes*, *options*, *on*, *until*, *uid*, *next_usec* (0: not known); and *unreadable*, the cause, where
+	the schedule cannot be run.
 
 *CancelJob*(_s_ job)
 	Drops a job that waits; rolls one back that runs, or, past its point of no return, go on to its end. Returns before that is
@@ -98,7 +99,8 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 *ListJobs*() → (_s_ json)
 	An array of objects: *job*, *nodes*, *state*, *queued_usec*, *ended_usec* (0: not yet), *text*, *position* among those that wait (0: it
 	does not), and *host*, the address of the job's host, null for this one. A job of another host that took part of this one is
-	"succeeded" or "rolled-back", or "locked" as long as it has locked this host.
+	"succeeded" or "rolled-back", or "locked" as long as it has locked this host. A job whose record is damaged, or of a newer format, is
+	"unreadable".
 
 *GetJob*(_s_ job) → (_s_ json)
 	One job as a JSON object: *job*, *kind* ("add", "rescue", "repair", "install", "grow", "remove", "replace" or "backup"), *nodes*, *options*, *uid*, *user* (its name, where it has one), *queued_usec*, *ended_usec*, *state*, *text*, *cancel*, *revert*, *why_revert*, *recover*, *without*, *position*,
@@ -106,11 +108,14 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 	*left* is null, or an array of what is left for the operator, each with *id*, *text* and *command* (or null); see *dhetcd-install*(1).
 	*restarts* is null, or an array of the job's restarts of voters, each with *host*, *step*, *from_usec*, *until_usec* (null: it was not seen to
 	rejoin), *voters* (in the member list) and *outage* (whether the quorum needed it).
-	A job of another host has *host*, its address, and of the rest what this host knows.
+	A job of another host has *host*, its address, and of the rest what this host knows. Where a record of the job cannot be read, *unreadable* has the file
+	and the cause. A job of dhetcd 0.1.0 has *release*, and *backups*, one for each node.
 
 *GetChanges*(_s_ job) → (_s_ json)
 	What a job that has succeeded has changed of files: an object with an array for each host's address, whose objects have *what*
 	("new", "removed", "content", "owner", "mode" or the like), *paths* and *diff* (or null). Without secrets. polkit: *org.dhetcd1.inspect*
+
+The deprecated methods are those of dhetcd 0.1.0; see _/usr/share/doc/dhetcd/upgrading.md_.
 
 Where no action of polkit is named every local user may call it, and receives the signal. Texts and reasons may have last
 lines of *dh-etcd.service* in them, but none of the vendor's scripts. Where that is too much, a file in _/etc/dbus-1/system.d_ can deny

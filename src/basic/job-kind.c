@@ -15,6 +15,7 @@
         { "move-data-aside", 'b' },                     \
         { "require-odd", 'b' },                         \
         { "wait-timeout", 't' },                        \
+        { "policy", 's', { "all", "keep" } },           \
         { "until", 's' },                               \
         { "window", 't' }
 /* clang-format on */

@@ -31,9 +31,10 @@ typedef struct Args {
         const char *host; /* whose dhetcdd, over ssh; NULL: this host's */
         bool quiet;
         bool ask_password;
-        bool wait;  /* for jobs that are there */
-        bool block; /* until the job has ended */
-        bool unit;  /* run by a unit: STATUS= instead of lines */
+        bool wait;     /* for jobs that are there */
+        bool block;    /* until the job has ended */
+        bool unit;     /* run by a unit: STATUS= instead of lines */
+        bool canceled; /* a signal has canceled the job that was followed */
         bool all, takeover;
         const char *without;       /* recover: the address of a host that is left out, or NULL */
         bool force;                /* rollback, though files were changed since */

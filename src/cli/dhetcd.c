@@ -12,6 +12,7 @@
 #include "cli.h"
 #include "command-line.h"
 #include "pager.h"
+#include "v0/v0.h"
 
 #define DEADLINE_SECONDS 2
 #define HELP_COLUMN 25 /* where the texts of --help begin */
@@ -265,7 +266,7 @@ static int run_verb(int argc, char **argv) {
                 argc = 1;
                 argv = nothing;
         }
-        v = find_verb(argv[0]);
+        v = find_verb(v0_verb(argv[0]));
         if (!v)
                 return unknown_verb(argv[0]);
         if (argc - 1 < v->min || (v->max >= 0 && argc - 1 > v->max)) {

@@ -292,6 +292,7 @@ static void cancel(Follow *f) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = -ENOTCONN;
 
+        args.canceled = true;
         if (f->bus && client_new_call(f->bus, "CancelJob", &call) == EXIT_DONE) {
                 r = sd_bus_message_append_basic(call, 's', f->job);
                 if (r >= 0)

@@ -101,6 +101,7 @@ void job_fields(const json_t *job, JobField on_field, void *userdata) {
                                         : copy_or_null(json_get_string(job, "unreadable")) },
                 { "Nodes", json_join(json_object_get(job, "nodes"), " ") },
                 { "Requested by", copy_or_null(json_get_string(job, "user")) },
+                { "Done by dhetcd", copy_or_null(json_get_string(job, "release")) },
                 { "Queued", time_to_string((uint64_t) json_get_integer(job, "queued_usec", 0), TIME_ZONE) },
                 { "Ended", time_to_string((uint64_t) json_get_integer(job, "ended_usec", 0), TIME_ZONE) },
                 { "Options", options_to_string(json_object_get(job, "options")) },

@@ -7,6 +7,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
+#include "v0/v0.h"
 
 #define REQUEST "add plan check schedule grow replace" /* what asks for an addition, or would */
 #define FIRST_KEY 0x100                                /* of those without a letter; then by their place in the table */
@@ -73,6 +74,8 @@ const Option options[] = {
         { "quiet", NULL, NULL, "No lines while a job runs; check the exit code", .set = &args.quiet, .letter = 'q' },
         { "help", NULL, NULL, "Show this", .set = &args.help, .letter = 'h' },
         { "version", NULL, NULL, "Show the version", .set = &args.version },
+        /* Of 0.1.0. */
+        { "policy", REQUEST, "POLICY", .request = "policy", .values = "all keep" },
         /* For our own units. */
         { "unit", "add recover backup", .set = &args.unit },
         { "scheduled", "add", .set = &args.scheduled },
@@ -141,6 +144,8 @@ int options_check(const char *verb) {
                 if (given[i] && options[i].verbs && !has_word(options[i].verbs, verb)) {
                         fprintf(stderr, "dhetcd: \"%s\" takes no --%s; it is for: %s\n", verb, options[i].name,
                                 options[i].verbs);
+                        if (v0_replacement(verb, options[i].name))
+                                fprintf(stderr, "%s\n", v0_replacement(verb, options[i].name));
                         return EXIT_USAGE;
                 }
         return EXIT_DONE;

@@ -7,6 +7,7 @@
 #include "basic/string-util.h"
 #include "disk/lock-file.h"
 #include "job-view.h"
+#include "v0/v0.h"
 
 /* "dh1 (10.0.0.1)"; the address alone where the job's plan has no name for it. Caller frees. */
 static char *name_of_host(const char *address, const json_t *plan) {
@@ -43,12 +44,14 @@ static json_t *job_of_other_host(const char *id) {
         return TAKE_PTR(job);
 }
 
-/* A job of this host whose record could not be loaded into the queue. */
+/* A job of this host whose record was not loaded into the queue. */
 static json_t *unloaded_job(const char *id) {
         _cleanup_(job_freep) Job *j = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
+        if (v0_is_job(DHETCD_JOBS_DIR, id))
+                return v0_job_view(DHETCD_JOBS_DIR, id);
         r = job_load(DHETCD_JOBS_DIR, id, &j, &why);
         if (r < 0)
                 return job_view_unreadable(id, DHETCD_JOBS_DIR, error_text(why, r));

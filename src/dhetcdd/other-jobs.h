@@ -2,7 +2,7 @@
 #pragma once
 
 /* The jobs that are not in the queue, and can only be shown: those of other hosts in which this one took part, as it
- * keeps them for itself (host/JOB), and those whose record cannot be read. */
+ * keeps them for itself (host/JOB), those of 0.1.0, and those whose record cannot be read. */
 
 #include "basic/json-util.h"
 #include "job-queue.h"

@@ -17,10 +17,19 @@ static const Column columns[] = {
         { "PATH", "path" },
 };
 
-/* The snapshot of one job, if it has one. */
+static int list_snapshot(const json_t *job, json_t *snapshot, json_t *list) {
+        if (json_object_set(snapshot, "job", json_object_get(job, "job")) < 0 ||
+            json_object_set(snapshot, "kind", json_object_get(job, "kind")) < 0 ||
+            json_array_append(list, snapshot) < 0)
+                return client_fail(-ENOMEM);
+        return EXIT_DONE;
+}
+
+/* The snapshot of one job, if it has one; a job of 0.1.0 has one for each node. */
 static int read_snapshot(sd_bus *bus, const char *id, json_t *list) {
         _cleanup_json_ json_t *job = NULL;
         json_t *snapshot;
+        size_t i;
         int k = client_get_job(bus, id, &job);
 
         if (k != EXIT_DONE)
@@ -33,11 +42,14 @@ static int read_snapshot(sd_bus *bus, const char *id, json_t *list) {
         }
         if (!json_is_object(snapshot))
                 return EXIT_DONE;
-        return json_object_set(snapshot, "job", json_object_get(job, "job")) < 0 ||
-                               json_object_set(snapshot, "kind", json_object_get(job, "kind")) < 0 ||
-                               json_array_append(list, snapshot) < 0
-                       ? client_fail(-ENOMEM)
-                       : EXIT_DONE;
+        if (!json_object_get(job, "backups"))
+                return list_snapshot(job, snapshot, list);
+        json_array_foreach (json_object_get(job, "backups"), i, snapshot) {
+                k = list_snapshot(job, snapshot, list);
+                if (k != EXIT_DONE)
+                        return k;
+        }
+        return EXIT_DONE;
 }
 
 static int list_snapshots(sd_bus *bus) {

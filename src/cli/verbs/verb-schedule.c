@@ -184,7 +184,15 @@ int schedules_print(const json_t *schedules) {
                 { "UNTIL", "until" },
                 { "NODES", "nodes" },
         };
+        json_t *schedule;
+        size_t i;
 
+        json_array_foreach ((json_t *) schedules, i, schedule)
+                if (json_get_string(schedule, "unreadable")) {
+                        fputs("dhetcd: A schedule will not be run: ", stderr);
+                        print_clean(stderr, json_get_string(schedule, "unreadable"));
+                        fputc('\n', stderr);
+                }
         use_time_of_host();
         return table_show(columns, ELEMENTSOF(columns), schedules);
 }

@@ -6,6 +6,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
+#include "cli/v0/v0.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
 
@@ -48,6 +49,8 @@ int verb_add(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int k;
 
+        if (v0_adds_one_by_one(argv + 1))
+                return v0_add_one_by_one(argv + 1);
         if (args.unit) /* the nodes of units that are started together become one job */
                 request_set("gather", json_true());
         if (!args.scheduled)

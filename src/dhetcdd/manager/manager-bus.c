@@ -9,9 +9,10 @@
 #include "bus/vtable.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/other-jobs.h"
+#include "dhetcdd/v0/v0.h"
 #include "manager-internal.h"
 
-static int reply_json(sd_bus_message *message, const json_t *v) {
+int manager_reply_json(sd_bus_message *message, const json_t *v) {
         _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;
 
         return text ? sd_bus_reply_method_return(message, "s", text) : -ENOMEM;
@@ -36,41 +37,49 @@ static int add_job(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char *
         return 0;
 }
 
-static int method_start_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_(job_request_done) JobRequest q = {};
+int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus_message_handler_t self,
+                      sd_bus_error *error) {
         _cleanup_free_ char *text = NULL;
-        Manager *m = userdata;
         uid_t uid;
         Job *j;
         int r;
 
-        r = job_request_read_any(message, &q, error);
-        if (r < 0)
-                return r;
-        r = manager_ask(m, message, job_traits(q.kind)->action, q.nodes,
-                        (const char *const[]){ "kind", job_traits(q.kind)->name, "job",
-                                               json_get_string(q.options, "job") ?: "", "dir",
-                                               json_get_string(q.options, "installer-dir") ?: "", "old",
-                                               json_get_string(q.options, "old") ?: "", NULL },
-                        method_start_job, error);
+        r = manager_ask(m, message, job_traits(q->kind)->action, q->nodes,
+                        (const char *const[]){ "kind", job_traits(q->kind)->name, "job",
+                                               json_get_string(q->options, "job") ?: "", "dir",
+                                               json_get_string(q->options, "installer-dir") ?: "", "old",
+                                               json_get_string(q->options, "old") ?: "", NULL },
+                        self, error);
         if (r != 0)
                 return r;
 
         r = polkit_caller_uid(message, &uid);
         if (r >= 0)
-                r = job_request_window(q.options, &text);
+                r = job_request_window(q->options, &text);
         if (r >= 0)
-                r = manager_gather_join(m, &q, uid, &j, &text);
-        if (r == 0 && !q.wait) {
-                r = manager_refuse_while_busy(m, q.kind == JOB_ADD ? " or leave out --no-wait" : "", error);
+                r = manager_gather_join(m, q, uid, &j, &text);
+        if (r == 0 && !q->wait) {
+                r = manager_refuse_while_busy(m, q->kind == JOB_ADD ? " or leave out --no-wait" : "", error);
                 if (r < 0)
                         return r;
         }
-        if (r == 0 && q.kind == JOB_RESCUE)
-                r = manager_check_rescue(m, q.options, &text);
+        if (r == 0 && q->kind == JOB_RESCUE)
+                r = manager_check_rescue(m, q->options, &text);
         if (r == 0)
-                r = add_job(m, &q, uid, &j, &text);
+                r = v0_resolve_backup(m->jobs_dir, q->options, &text);
+        if (r == 0)
+                r = add_job(m, q, uid, &j, &text);
         return r < 0 ? manager_set_error(error, r, text) : sd_bus_reply_method_return(message, "s", j->id);
+}
+
+static int method_start_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(job_request_done) JobRequest q = {};
+        int r;
+
+        r = job_request_read_any(message, &q, error);
+        if (r < 0)
+                return r;
+        return manager_start_job(userdata, message, &q, method_start_job, error);
 }
 
 static int read_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) {
@@ -87,6 +96,13 @@ static int read_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error
         if (*ret)
                 return 0;
         other = other_job(id);
+        if (json_get_string(other, "release") && streq(json_get_string(other, "state"), "stuck"))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s: %s", id, json_get_string(other, "text"));
+        if (json_get_string(other, "release"))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
+                                         "Job %s has ended, and a job of dhetcd 0.1.0 can only be shown. To take a "
+                                         "node out of the cluster: dhetcd remove ADDRESS",
+                                         id);
         if (json_get_string(other, "unreadable"))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s cannot be read: %s", id,
                                          json_get_string(other, "text"));
@@ -199,18 +215,19 @@ static int method_rollback_job(sd_bus_message *message, void *userdata, sd_bus_e
         return r < 0 ? r : sd_bus_reply_method_return(message, NULL);
 }
 
-static int method_recover_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        Manager *m = userdata;
-        const char *without;
+int manager_answer_recover_job(Manager *m, sd_bus_message *message, bool has_without, sd_bus_message_handler_t self,
+                               sd_bus_error *error) {
+        const char *without = "";
         Job *j;
         int r;
 
         r = read_job(m, message, &j, error);
-        if (r >= 0)
-                r = sd_bus_message_read_basic(message, 's', &without);
         if (r < 0)
                 return r;
-        r = check_job(m, message, POLKIT_ROLLBACK, j, "recover", method_recover_job, error);
+        r = has_without ? sd_bus_message_read_basic(message, 's', &without) : 0;
+        if (r < 0)
+                return r;
+        r = check_job(m, message, POLKIT_ROLLBACK, j, "recover", self, error);
         if (r != 0)
                 return r;
 
@@ -228,12 +245,16 @@ static int method_recover_job(sd_bus_message *message, void *userdata, sd_bus_er
         return sd_bus_reply_method_return(message, NULL);
 }
 
+static int method_recover_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        return manager_answer_recover_job(userdata, message, /* has_without= */ true, method_recover_job, error);
+}
+
 /* For dhetcd-recover.service: what is stuck is tried again for a short while, unless another job, a rescue perhaps, is
  * at work; and hosts that a job has ended without are probed. What is open goes on by itself. The answer is all
  * that is worth waiting for. */
-static int method_recover_all(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_json_ json_t *running = json_array();
-        Manager *m = userdata;
+int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_handler_t self, char ***ret_running,
+                        sd_bus_error *error) {
+        _cleanup_strv_ char **running = NULL;
         _cleanup_strv_ char **nodes = NULL; /* of all that are stuck */
         bool busy;
         int r = 0;
@@ -247,7 +268,7 @@ static int method_recover_all(sd_bus_message *message, void *userdata, sd_bus_er
                                 (const char *const[]){
                                         POLKIT_MESSAGE,
                                         "Authentication is required to try all jobs that are stuck again.", NULL },
-                                method_recover_all, error);
+                                self, error);
         if (r != 0)
                 return r;
 
@@ -257,10 +278,22 @@ static int method_recover_all(sd_bus_message *message, void *userdata, sd_bus_er
                         manager_recover_job(m, m->queue.jobs[i], /* retry= */ true, NULL);
         manager_follow_jobs(m);
         for (size_t i = 0; i < m->queue.n; i++)
-                if (m->queue.jobs[i]->state == JOB_RUNNING &&
-                    json_array_append_new(running, json_string(m->queue.jobs[i]->id)) < 0)
+                if (m->queue.jobs[i]->state == JOB_RUNNING && strv_append(&running, m->queue.jobs[i]->id) < 0)
                         return -ENOMEM;
-        return reply_json(message, running);
+        *ret_running = TAKE_PTR(running);
+        return 0;
+}
+
+static int method_recover_all(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_strv_ char **running = NULL;
+        _cleanup_json_ json_t *list = NULL;
+        int r;
+
+        r = manager_recover_all(userdata, message, method_recover_all, &running, error);
+        if (r != 0)
+                return r;
+        list = json_from_strv(running);
+        return manager_reply_json(message, list);
 }
 
 /* What a list has of each. */
@@ -288,7 +321,7 @@ static int method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_erro
 
                 RET_GATHER(r, job ? list_job(list, job, job_queue_position(&m->queue, m->queue.jobs[i])) : -ENOMEM);
         }
-        return r < 0 ? r : reply_json(message, list);
+        return r < 0 ? r : manager_reply_json(message, list);
 }
 
 static int method_get_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -303,19 +336,20 @@ static int method_get_job(sd_bus_message *message, void *userdata, sd_bus_error 
                 return r;
         v = job_queue_find(&m->queue, id) ? NULL : other_job(id);
         if (v)
-                return reply_json(message, v);
+                return manager_reply_json(message, v);
         r = read_job(m, message, &j, error);
         if (r < 0)
                 return r;
         v = job_view(j, m->jobs_dir);
         if (!v || json_object_set_new(v, "position", json_integer(job_queue_position(&m->queue, j))) < 0)
                 return -ENOMEM;
-        return reply_json(message, v);
+        return manager_reply_json(message, v);
 }
 
 static int method_get_changes(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_free_ char *text = NULL;
         Manager *m = userdata;
+        const char *id;
         Job *j;
         int r;
 
@@ -323,6 +357,14 @@ static int method_get_changes(sd_bus_message *message, void *userdata, sd_bus_er
         if (r <= 0)
                 return r < 0 ? r : 1;
 
+        r = sd_bus_message_rewind(message, true);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read_basic(message, 's', &id);
+        if (r < 0)
+                return r;
+        if (job_id_is_valid(id) && v0_is_job(m->jobs_dir, id))
+                return sd_bus_reply_method_return(message, "s", "{}");
         r = read_job(m, message, &j, error);
         if (r < 0)
                 return r;

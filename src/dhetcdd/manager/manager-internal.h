@@ -39,7 +39,7 @@ struct Manager {
         Probe *probes; /* the answers somebody waits for */
         Polkit *polkit;
 
-        sd_bus_slot *vtable_slot, *subscribe_slot;
+        sd_bus_slot *vtable_slot, *subscribe_slot, *v0_slots[2];
         sd_event_source *dispatch_source; /* deferred: dispatch() never runs inside a method call */
         sd_event_source *wait_source;     /* when the next waiting job has waited too long */
         sd_event_source *prune_source;    /* when pruning continues */
@@ -71,9 +71,6 @@ void manager_report_job(Manager *m, const Job *j);           /* whoever watches 
 void manager_show_job(Manager *m, Job *j, const char *text); /* what its worker does; in memory alone */
 void manager_emit_job_changed(Manager *m, const Job *j);
 
-/* manager-bus.c */
-int manager_bus_register(Manager *m);
-
 /* manager-schedule.c */
 int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error);
 int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_error *error);
@@ -98,6 +95,14 @@ typedef struct JobRequest {
 void job_request_done(JobRequest *q);
 /* Reads nodes, options and flags from the message's current position. Sets `error` on failure. */
 int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_bus_error *error);
+/* The same for a method that has other arguments: those of `parts`, in this order, then the flags. */
+typedef enum RequestParts {
+        REQUEST_INSTALLER_DIR = 1 << 0,
+        REQUEST_NODES = 1 << 1,
+        REQUEST_OPTIONS = 1 << 2,
+} RequestParts;
+int job_request_read_parts(sd_bus_message *message, JobKind kind, RequestParts parts, JobRequest *ret,
+                           sd_bus_error *error);
 /* Reads a whole message: the job kind, then the rest as job_request_read(). */
 int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error);
 /* Sets "deadline" of the options from their "until" or "window", and waits no longer than it. */
@@ -111,6 +116,18 @@ int manager_set_error(sd_bus_error *error, int r, const char *text); /* text may
  * if allowed, or 1 if polkit was asked: the caller returns that, and `self` is called again. */
 int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *const *nodes, const char *const *details,
                 sd_bus_message_handler_t self, sd_bus_error *error) _must_check_;
+
+/* manager-bus.c. `self` is the method's handler, as for manager_ask(). */
+int manager_bus_register(Manager *m);
+int manager_reply_json(sd_bus_message *message, const json_t *v); /* NULL is -ENOMEM */
+/* These authorize the call, do what it asks for, and reply. */
+int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus_message_handler_t self,
+                      sd_bus_error *error);
+int manager_answer_recover_job(Manager *m, sd_bus_message *message, bool has_without, sd_bus_message_handler_t self,
+                               sd_bus_error *error);
+/* Returns as manager_ask(). With 0 the caller replies with the jobs that run now. */
+int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_handler_t self, char ***ret_running,
+                        sd_bus_error *error);
 
 /* manager-gather.c */
 void manager_gather_begin(Manager *m, Job *j); /* j was just queued, and is not begun for a moment */

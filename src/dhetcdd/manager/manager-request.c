@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "bus/names.h"
+#include "dhetcdd/v0/v0.h"
 #include "disk/own-address.h"
 #include "manager-internal.h"
 
@@ -82,7 +83,6 @@ static int check_node(const char *node, char **nodes, char **reterr) {
 
 static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
         unsigned max = job_traits(q->kind)->nodes_max;
-        char own[256];
         const char *node;
         int r;
 
@@ -94,10 +94,18 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
                 if (r >= 0)
                         r = strv_append(&q->nodes, node);
         }
-        if (r >= 0)
-                r = sd_bus_message_exit_container(message);
-        if (r < 0 || q->nodes)
+        if (r < 0)
                 return r;
+        return sd_bus_message_exit_container(message);
+}
+
+/* A job that takes no nodes is about this host. */
+static int complete_nodes(JobRequest *q, char **reterr) {
+        unsigned max = job_traits(q->kind)->nodes_max;
+        char own[256];
+
+        if (q->nodes)
+                return 0;
         if (max > 0)
                 return fail(reterr, -EINVAL, "No node is named; name 1 to %u addresses", max);
         if (address_check(host_own_address(own)) < 0)
@@ -244,29 +252,52 @@ int job_request_window(json_t *options, char **reterr) {
                        : 0;
 }
 
-static int parse_job_request(sd_bus_message *message, const Config *config, JobRequest *q, char **reterr) {
+static int read_installer_dir(sd_bus_message *message, JobRequest *q) {
+        const char *dir;
+        int r;
+
+        r = sd_bus_message_read_basic(message, 's', &dir);
+        if (r < 0)
+                return r;
+        return json_object_set_new(q->options, "installer-dir", json_string(dir)) < 0 ? -ENOMEM : 0;
+}
+
+static int parse_job_request(sd_bus_message *message, const Config *config, RequestParts parts, JobRequest *q,
+                             char **reterr) {
         uint64_t flags;
         int r;
 
         q->options = default_options(q->kind, config);
         if (!q->options)
                 return -ENOMEM;
-        r = read_nodes(message, q, reterr);
-        if (r >= 0)
-                r = read_options(message, q->kind, q->options, reterr);
-        if (r >= 0)
-                r = sd_bus_message_read_basic(message, 't', &flags);
-        if (r >= 0 && flags != 0)
+        r = parts & REQUEST_INSTALLER_DIR ? read_installer_dir(message, q) : 0;
+        if (r < 0)
+                return r;
+        r = parts & REQUEST_NODES ? read_nodes(message, q, reterr) : 0;
+        if (r < 0)
+                return r;
+        r = complete_nodes(q, reterr);
+        if (r < 0)
+                return r;
+        r = parts & REQUEST_OPTIONS ? read_options(message, q->kind, q->options, reterr) : 0;
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read_basic(message, 't', &flags);
+        if (r < 0)
+                return r;
+        if (flags != 0)
                 return fail(reterr, -EINVAL, "Flags must be 0");
-        if (r >= 0)
-                r = check_options(q->kind, q->options, reterr);
+        r = check_options(q->kind, q->options, reterr);
+        if (r < 0)
+                return r;
         q->wait = job_traits(q->kind)->queues && !json_is_false(json_object_get(q->options, "wait"));
         q->gather = json_is_true(json_object_get(q->options, "gather"));
         (void) json_object_del(q->options, "gather");
-        return r;
+        return v0_take_policy(q->options, strv_length(q->nodes), reterr);
 }
 
-int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_bus_error *error) {
+int job_request_read_parts(sd_bus_message *message, JobKind kind, RequestParts parts, JobRequest *ret,
+                           sd_bus_error *error) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *text = NULL;
         int r;
@@ -276,8 +307,12 @@ int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_
         if (r == -EINVAL)
                 (void) fail_prefix(&text, r, "The configuration is wrong, fix it and try again");
         if (r >= 0)
-                r = parse_job_request(message, config, ret, &text);
+                r = parse_job_request(message, config, parts, ret, &text);
         return r < 0 ? manager_set_error(error, r, text) : 0;
+}
+
+int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_bus_error *error) {
+        return job_request_read_parts(message, kind, REQUEST_NODES | REQUEST_OPTIONS, ret, error);
 }
 
 int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error) {

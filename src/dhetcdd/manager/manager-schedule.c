@@ -7,6 +7,7 @@
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "bus/names.h"
+#include "dhetcdd/v0/v0.h"
 #include "disk/add-timer.h"
 #include "manager-internal.h"
 
@@ -14,9 +15,18 @@
 
 /* ---- what there is ---- */
 
+/* Returns NULL on OOM. */
+static json_t *load_schedules(void) {
+        _cleanup_json_ json_t *all = add_timers_read(ADD_TIMERS_DIR);
+
+        if (v0_complete_schedules(all) < 0)
+                return NULL;
+        return TAKE_PTR(all);
+}
+
 /* The schedule that names this node, or NULL. */
 static json_t *load_schedule(const char *node) {
-        _cleanup_json_ json_t *all = add_timers_read(ADD_TIMERS_DIR);
+        _cleanup_json_ json_t *all = load_schedules();
         json_t *v;
         size_t i;
 
@@ -42,7 +52,7 @@ static uint64_t next_of(const Manager *m, const json_t *schedule) {
 }
 
 int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_json_ json_t *all = add_timers_read(ADD_TIMERS_DIR);
+        _cleanup_json_ json_t *all = load_schedules();
         _cleanup_free_ char *text = NULL;
         json_t *v;
         size_t i;
@@ -134,7 +144,7 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
 }
 
 void manager_end_schedules(const Manager *m, char *const *added) {
-        _cleanup_json_ json_t *all = add_timers_read(ADD_TIMERS_DIR);
+        _cleanup_json_ json_t *all = load_schedules();
         json_t *schedule;
         size_t i;
 

@@ -10,6 +10,7 @@
 #include "basic/time-of-day.h"
 #include "bus/names.h"
 #include "dhetcdd/job-steps.h"
+#include "dhetcdd/v0/v0.h"
 #include "disk/lock-file.h"
 #include "manager-internal.h"
 
@@ -243,7 +244,7 @@ static int load_job(Manager *m, const char *id) {
         int r;
 
         r = job_remove_untaken(m->jobs_dir, id);
-        if (r > 0)
+        if (r > 0 || v0_is_job(m->jobs_dir, id))
                 return 0;
         r = job_load(m->jobs_dir, id, &j, &error);
         if (r == -ENOMEM)
@@ -305,6 +306,9 @@ int manager_new(sd_event *event, sd_bus *bus, Manager **ret) {
         r = manager_bus_register(m);
         if (r < 0)
                 return r;
+        r = v0_bus_register(m);
+        if (r < 0)
+                return r;
         /* systemd sends signals of units and jobs only while somebody has subscribed. */
         r = sd_bus_call_method_async(bus, &m->subscribe_slot, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                      "Subscribe", on_subscribed, m, NULL);
@@ -321,6 +325,8 @@ Manager *manager_free(Manager *m) {
         probes_free(m->probes);
         sd_bus_slot_unref(m->vtable_slot);
         sd_bus_slot_unref(m->subscribe_slot);
+        for (size_t i = 0; i < ELEMENTSOF(m->v0_slots); i++)
+                sd_bus_slot_unref(m->v0_slots[i]);
         sd_event_source_unref(m->dispatch_source);
         sd_event_source_unref(m->wait_source);
         sd_event_source_unref(m->prune_source);

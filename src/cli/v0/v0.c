@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "v0.h"
+
+#include "basic/string-util.h"
+#include "cli/cli.h"
+#include "cli/follow.h"
+
+const char *v0_verb(const char *word) {
+        return streq(word, "settle") ? "recover" : word;
+}
+
+const char *v0_replacement(const char *verb, const char *option) {
+        if (streq(verb, "install") && streq(option, "list"))
+                return "Runs of the installer are jobs; see: dhetcd list";
+        return NULL;
+}
+
+bool v0_adds_one_by_one(char **nodes) {
+        return streq(json_get_string(args.options, "policy"), "keep") && strv_length(nodes) > 1 && args.block &&
+               args.json == JSON_OFF && !args.until && !json_object_get(args.options, "require-odd");
+}
+
+static int add_one(char *node) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        int k = client_open(&bus);
+
+        if (k != EXIT_DONE)
+                return k;
+        return start_job(bus, "add", (char *[]){ node, NULL });
+}
+
+int v0_add_one_by_one(char **nodes) {
+        password_agent_open();
+        for (size_t i = 0; nodes[i]; i++) {
+                int k = args.canceled ? EXIT_FAILED : add_one(nodes[i]);
+
+                if (k == EXIT_DONE)
+                        continue;
+                for (size_t added = 0; added < i; added++)
+                        fprintf(stderr, "dhetcd: %s was added, and stays a member (--policy=keep).\n", nodes[added]);
+                return k;
+        }
+        return EXIT_DONE;
+}
