@@ -30,6 +30,7 @@ else
     'package' : [[], disk],
     'pager' : [['../../src/cli/pager.c'], basic],
     'plan' : [[], jobs],
+    'plan-history' : [[], jobs],
     'polkit' : [[], bus],
     'preflight-host' : [[], jobs],
     'queue' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c'], txn],

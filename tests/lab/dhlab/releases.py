@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Debian packages of earlier releases, made from the history, and of this tree: for tests of an upgrade."""
+
+import hashlib
+import pathlib
+import shutil
+from collections.abc import Callable
+
+from . import paths
+from .errors import CannotRun
+from .host import Host
+from .run import run
+
+COMMITS = {"0.1.0": "ff6524c688e3131dd29df27d841dc885d393d9fb", "1.0.0": "5e1b5c629992bf9eade6797a9c20e3c77b81b217"}
+BUILD_SECONDS = 1200
+NOT_PACKAGED = ("tests/", "HACKING.md")
+
+
+def check(version: str) -> None:
+    """Raises CannotRun where that release cannot be built."""
+    if not shutil.which("dh"):
+        raise CannotRun("debhelper is not installed", hint="contrib/install-deps build package")
+    if run(["git", "-C", paths.TREE, "cat-file", "-e", COMMITS[version]], check=False).returncode != 0:
+        raise CannotRun(f"this checkout lacks the history with dhetcd {version} (commit {COMMITS[version]:.7})",
+                        hint="git fetch --unshallow")
+
+
+def package(version: str) -> pathlib.Path:
+    """The package of a release, built by that release's own script, once."""
+    def export(tree: pathlib.Path) -> None:
+        archive = run(["git", "-C", paths.TREE, "archive", COMMITS[version]], text=False).stdout
+        run(["tar", "-x", "-C", tree], input=archive, text=False)
+
+    check(version)
+    return build(f"release-{version}", COMMITS[version], export)
+
+
+def present_package() -> pathlib.Path:
+    """The package of this tree as it is now; built again when a file of it has changed."""
+    listed = run(["git", "-C", paths.TREE, "ls-files", "-z", "-co", "--exclude-standard"]).stdout.split("\0")
+    files = sorted(name for name in listed if (paths.TREE / name).is_file())
+    digest = hashlib.sha256()
+    for name in files:
+        if not name.startswith(NOT_PACKAGED):
+            digest.update(name.encode() + b"\0" + (paths.TREE / name).read_bytes())
+
+    def export(tree: pathlib.Path) -> None:
+        run(["cp", "--parents", "-t", tree, *files], cwd=paths.TREE)
+
+    return build("package-" + hashlib.sha256(bytes(paths.TREE)).hexdigest()[:8], digest.hexdigest(), export)
+
+
+def build(name: str, content: str, export: Callable[[pathlib.Path], None]) -> pathlib.Path:
+    """The cached package of that name, built unless it is of this content already. Not optimized, which is faster."""
+    where = paths.cache() / name
+    deb, stamp, work = where / "dhetcd.deb", where / "content", where / "work"
+    with paths.lock(where / "lock", BUILD_SECONDS, name):
+        if stamp.exists() and stamp.read_text() == content:
+            return deb
+        shutil.rmtree(work, ignore_errors=True)
+        tree = work / "tree"
+        tree.mkdir(parents=True)
+        export(tree)
+        run(["git", "init", "--quiet", tree])  # build-deb asks git for the files
+        run([tree / "contrib/packaging/build-deb", work], timeout=BUILD_SECONDS, env={
+            "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TMPDIR": str(work), "DEB_CFLAGS_APPEND": "-g0",
+            "CCACHE_DIR": str(paths.cache() / "ccache"), "CCACHE_MAXSIZE": "1G", "CCACHE_BASEDIR": str(work),
+            "DEB_BUILD_MAINT_OPTIONS": "reproducible=-fixfilepath,-fixdebugpath",  # they name a temporary folder
+            "DEB_BUILD_OPTIONS": "nocheck noopt noautodbgsym parallel=2"})
+        stamp.unlink(missing_ok=True)
+        next(work.glob("dhetcd_*.deb")).replace(deb)
+        stamp.write_text(content)
+        shutil.rmtree(work)
+    return deb
+
+
+def install(host: Host, deb: pathlib.Path) -> str:
+    """Installs a package, or upgrades to it, and keeps changed settings. Returns what dpkg said."""
+    shutil.copy(deb, host.path("/root") / "dhetcd.deb")
+    done = host.exec(["dpkg", "-i", "--force-confold", "/root/dhetcd.deb"], timeout=300)
+    return done.stdout + done.stderr

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The part of the public surface that needs a cluster: JSON fields with their types, and the exit codes of jobs. The
+rest is for tests/check/surface.
+
+DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt."""
+
+import json
+import os
+import re
+import unittest
+
+from support import LAB, LabCase, address
+from upgrade import SHAPE, failing
+
+from dhlab import releases
+
+LISTS = LAB.parent / "surface"
+RELEASE = os.environ.get("DHETCD_SURFACE_OF")
+INSTALLER = "--installer-dir=/opt/deephaven/installer"
+TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
+
+
+def fields(value, path):
+    """Each member with its type; one that is null has none. A member whose name is an address is '*'."""
+    yield path
+    if value is not None:
+        yield f"{path} {TYPES[type(value)]}"
+    if isinstance(value, dict):
+        for name, member in value.items():
+            yield from fields(member, f"{path}.{'*' if re.fullmatch('[0-9.]+', name) else name}")
+    elif isinstance(value, list):
+        for item in value:
+            yield from fields(item, f"{path}[]")
+
+
+class PublicSurface(LabCase):
+    seconds = 50
+    lab_options = {"hosts": 2, "members": 1, **(SHAPE if RELEASE else {"switches": {"ca": "same"}})}
+    maxDiff = None
+
+    def see(self, what, shape, *argv):
+        """Notes the exit code of a command as that of `what`, and its JSON as the fields of `shape`."""
+        done = self.dhetcd(*argv, "--json=short")
+        self.seen.add(f"exit {done.returncode} {what}")
+        self.said[what] = done.stderr
+        answer = json.loads(done.stdout) if shape and done.stdout else None
+        self.seen.update(f"json {line}" for line in fields(answer, shape) if shape)
+        return answer
+
+    def test_is_kept(self):
+        self.seen, self.said = set(), {}
+        if RELEASE:
+            self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
+        self.see_files()
+        self.see_jobs()
+        if RELEASE:
+            typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
+            (LISTS / f"{RELEASE}-lab.txt").write_text(
+                f"# JSON fields and exit codes of dhetcd {RELEASE}, as tests/lab/tests/test_surface.py saw them.\n"
+                + "".join(f"{line}\n" for line in sorted(self.seen - typed)))
+        promised = [line for path in LISTS.glob("*-lab.txt") for line in path.read_text().splitlines()
+                    if not line.startswith("#")]
+        self.assertGreater(len(promised), 100)
+        self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
+
+    def see_files(self):
+        self.see("unknown verb", None, "frobnicate")
+        self.see("option of another verb", None, "list", "--force")
+        self.see("config", "config", "config")
+        self.see("trust --list", "trust-list", "trust", "--list")
+        self.lab.exec("dh1", ["sed", "-i", "/^dh2,/d", "/etc/ssh/ssh_known_hosts"])
+        self.see("trust", "trust", "trust", "--yes", address(2))
+        self.see("cnf show", "cnf-show", "cnf", "show", INSTALLER)
+        self.lab.write("dh1", "/root/cluster.cnf", self.lab.read("dh1", "/opt/deephaven/installer/cluster.cnf"))
+        self.see("cnf add", "cnf-add", "cnf", "add", "--file=/root/cluster.cnf", address(9))
+        self.lab.exec("dh1", ["tee", "-a", "/root/cluster.cnf"], input="DH_NODE_1_ROLE_ETCD=so\n")
+        self.see("cnf check with an error", "cnf-check", "cnf", "check", "--file=/root/cluster.cnf")
+        self.see("schedule NODE", "schedule-node", "schedule", "--no-check", address(2), "--on=2098-01-01")
+        self.see("schedule", "schedule", "schedule")
+        self.see("unschedule", "unschedule", "unschedule", address(2))
+
+    def see_jobs(self):
+        self.see("cluster", "cluster", "cluster")
+        self.see("doctor", None, "doctor")
+        self.see("plan", "plan", "plan", address(2))
+        self.see("plan that is refused", "plan-refused", "plan", address(2), "--require-odd")
+        self.see("add that is refused", "job", "add", address(2), "--require-odd")
+        self.see("show of no job", None, "show", "0123abcd")
+        self.see("backup", "job", "backup")
+
+        self.lab.break_script("dh1", "config_generator", "hang")
+        job = self.see("add --no-block", "job-id", "add", "--no-block", address(2))["job"]
+        self.wait("the generator runs", lambda: self.script_hangs("dh1"))
+        self.see("add --no-wait behind a job", None, "add", "--no-wait", address(2))
+        self.see("cancel", "job-id", "cancel", job)
+        self.see("watch of a job that is rolled back", "job", "watch", job)
+        self.lab.fix("dh1")
+
+        with failing(self.lab, "dh2", "*-finish-*"):
+            job = self.see("add that is stuck", "job", "add", address(2))["job"]
+            self.see("doctor with a stuck job", "doctor", "doctor")
+        self.see("recover", "job", "recover", job)
+        self.see("recover --all", "recover-all", "recover", "--all")
+        self.see("show", "show", "show", job)
+        self.see("report", "report", "report", job)
+        self.see("list", "list", "list")
+        self.see("backup --list", "backup-list", "backup", "--list")
+        self.see("rescue with a quorum", "job", "rescue")
+        self.see("plan remove", "plan-remove", "plan", "remove", address(2))
+        self.see("rollback", "job", "rollback", "--yes", job)
+        self.see("add", "job", "add", address(2))
+        self.see("remove", "job", "remove", "--yes", address(2))
+
+
+if __name__ == "__main__":
+    unittest.main()

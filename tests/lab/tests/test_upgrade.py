@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""From 1.0.0: what it stored stays usable, and hosts may be upgraded one by one."""
+
+import unittest
+
+from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, address, members, states
+from upgrade import SHAPE, UpgradeCase
+
+SETTINGS = "/etc/dhetcd/dhetcd.conf"
+
+
+class Upgrade(UpgradeCase):
+    seconds = 75
+    lab_options = {"hosts": 3, "members": 1, **SHAPE}
+    maxDiff = None
+
+    def test_what_was_stored(self):
+        before, list_before = states(self.lab), members(self.lab)
+        self.lab.write("dh1", SETTINGS, "[job]\nKeepBackups=5\nStepTimeoutSec=200\n[recover]\nRetryBudgetSec=9\n")
+        self.key("/when", "backed up by 1.0.0")
+        backup = self.ask("backup")["job"]
+        self.key("/when", "later")
+        self.lab.break_script("dh1", "config_generator", "fail")
+        undone = self.ask("add", address(2), expect=ROLLED_BACK)["job"]
+        self.lab.fix("dh1")
+        added = self.ask("add", address(2))["job"]
+        stuck = self.stuck_after_promotion(3)
+        self.ok("schedule", "--no-check", address(3), "--on=2098-01-01", "--until=05:00")
+        jobs = {backup: "succeeded", undone: "rolled-back", added: "succeeded", stuck: "stuck"}
+        questions = [("list",), ("backup", "--list"), ("schedule",), ("config",), *(("show", job) for job in jobs)]
+        answers = [self.ask(*question) for question in questions]
+        of_another_host = self.listed("dh2")
+
+        self.upgrade()
+        self.assertEqual(self.listed(), jobs)
+        self.assertEqual(self.listed("dh2"), of_another_host)
+        for question, answer in zip(questions, answers):
+            self.assert_contains(self.ask(*question), answer, " ".join(question))
+        self.assertIn(f"Members after: etcd-1 on dh1 ({address(1)}), etcd-2 on dh2", self.ok("show", added))
+        self.assertIn("</html>", self.ok("report", added))
+
+        self.ok("recover", stuck)
+        self.assert_voters(3)
+        self.assert_configs(3)
+        self.assertEqual(self.ask("schedule"), [], "a schedule ends when its node is added")
+        self.ok("rollback", "--yes", stuck)
+        self.assert_voters(2)
+        self.ok("rollback", "--yes", added)
+        self.assert_unchanged(before, list_before)
+
+        self.add(address(2))
+        self.lab.cut_power("dh2")
+        self.ok("rescue", "--yes-i-lose-quorum", f"--from-snapshot={backup}")
+        self.assert_voters(1)
+        self.assertEqual(self.key("/when"), "backed up by 1.0.0")
+
+    def assert_contains(self, new, old, where):
+        """All that 1.0.0 said is said still; more may be."""
+        if isinstance(old, dict):
+            for name, value in old.items():
+                self.assertIn(name, new, where)
+                self.assert_contains(new[name], value, f"{where}.{name}")
+        elif where == "config":
+            self.assertEqual([setting for setting in old if setting not in new], [])
+        elif isinstance(old, list):
+            self.assertEqual(len(new), len(old), where)
+            for one, other in zip(new, old):
+                self.assert_contains(one, other, f"{where}[]")
+        else:
+            self.assertEqual(new, old, where)
+
+
+class UpgradeInRollback(UpgradeCase):
+    seconds = 50
+    lab_options = {"hosts": 2, "members": 1, **SHAPE}
+
+    def test_goes_back_and_runs_the_schedule(self):
+        before, list_before = states(self.lab), members(self.lab)
+        stuck = self.stuck_in_rollback(2)
+        self.ok("schedule", "--no-check", address(2), "--on=2098-01-01", "--move-data-aside")
+        self.upgrade("dh1")
+        self.ok("recover", stuck, expect=ROLLED_BACK)
+        self.assert_unchanged(before, list_before)
+
+        self.upgrade("dh2")
+        job = self.run_schedule(2)
+        self.assertEqual((job["state"], job["nodes"], job["options"]["move-data-aside"]),
+                         ("succeeded", [address(2)], True))
+        self.assert_voters(2)
+
+
+class MixedCase(UpgradeCase):
+    """The hosts of `upgraded` have this version, the others 1.0.0. dh1 and dh2 are members, one of each version."""
+
+    upgraded = ()
+    lab_options = {"hosts": 3, "members": 2, **SHAPE}
+
+    def check_mixed(self):
+        before, list_before = states(self.lab), members(self.lab)
+        stuck = self.stuck_after_promotion(3)
+        self.upgrade(*self.upgraded)
+        self.ok("recover", stuck)
+        self.assert_voters(3)
+        self.assert_configs(3)
+        self.ok("rollback", "--yes", stuck)
+        self.assert_unchanged(before, list_before)
+
+        for host, other in (("dh1", 2), ("dh2", 1)):
+            with self.subTest(host=host):
+                self.check_commands(host, other)
+        if self.works_or_is_refused("dh1", "remove", "--yes", address(2)):
+            self.assert_voters(1)
+        self.upgrade()
+        self.assertNotIn("dhetcd-version", self.dhetcd("doctor").stdout)
+
+    def check_commands(self, host, other):
+        job = self.ask("backup", host=host)
+        self.assertEqual(self.lab.host(host).path(job["backup"]["path"]).stat().st_size, job["backup"]["bytes"])
+        self.assertIn("2 of 2 voters healthy", self.ok("cluster", host=host))
+        findings = [f for f in self.ask("doctor", expect=FOUND, host=host) if f["severity"] != "note"]
+        self.assertIn(("dhetcd-version", address(other)), {(f["id"], f["host"]) for f in findings})
+        self.assertEqual([f for f in findings if f["id"] != "dhetcd-version" and f["severity"] == "error"], [])
+
+        self.lab.exec(host, ["install", "-m", "600", "/etc/dhetcd/ssh/id_ed25519", "/root/.ssh/id_ed25519"])
+        self.assertEqual(self.ask("-H", address(other), "list", host=host), self.ask("list", host=f"dh{other}"))
+        self.assertIn("2 of 2 voters healthy", self.ok("-H", address(other), "cluster", host=host))
+
+        for argv in (("add", address(3)), ("replace", "--yes", address(other), address(3))):
+            before, list_before = states(self.lab), members(self.lab)
+            self.assertRegex(self.ok(*argv, expect=REFUSED, host=host), r"dhetcd 1\.\d+\.\d+")
+            self.assertEqual(self.newest_job(host)["state"], "refused")
+            self.assert_unchanged(before, list_before)
+
+    def works_or_is_refused(self, host, *argv):
+        before, list_before = states(self.lab), members(self.lab)
+        done = self.dhetcd(*argv, host=host)
+        if done.returncode != SUCCEEDED:
+            self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+            self.assertIn("1.0.0", done.stdout + done.stderr)
+            self.assert_unchanged(before, list_before)
+        return done.returncode == SUCCEEDED
+
+
+class MixedJobHostFirst(MixedCase):
+    seconds, upgraded = 60, ("dh1",)
+
+    def test_mixed(self):
+        self.check_mixed()
+
+
+class MixedJobHostLast(MixedCase):
+    seconds, upgraded = 60, ("dh2", "dh3")
+
+    def test_mixed(self):
+        self.check_mixed()
+
+
+if __name__ == "__main__":
+    unittest.main()

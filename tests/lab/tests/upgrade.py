@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""What the tests of an upgrade share: hosts with the package of an earlier release, which writes their records."""
+
+import contextlib
+import json
+import unittest
+
+from support import CONF, STUCK, SUCCEEDED, LabCase, address
+
+from dhlab import CannotRun, releases
+
+JOBS = "/var/lib/dhetcd/jobs"
+FAILING = "/run/systemd/system/dhetcd-host-.service.d/90-test.conf"
+NO_RETRY = "/run/systemd/system/dhetcd-recover.service.d/90-test.conf"
+BUSCTL = ["busctl", "--json=short", "--timeout=180", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager"]
+SHAPE = {"dhetcd": False, "switches": {"ca": "same", "client_files": "old"}}  # that the earlier releases know
+
+
+@contextlib.contextmanager
+def failing(lab, host, pattern):
+    """The calls that change the host fail where their unit, dhetcd-host-JOB-STEP-METHOD, matches; jobs give up soon."""
+    lab.write(host, FAILING, f"[Service]\nExecStartPre=/bin/sh -c 'case %n in {pattern}) exit 1;; esac'\n")
+    lab.exec(host, ["systemctl", "daemon-reload"])
+    # A retry by the timer would end the stuck job before the test does.
+    lab.write("dh1", NO_RETRY, "[Unit]\nConditionPathExists=/never\n")
+    lab.exec("dh1", ["systemctl", "daemon-reload"])
+    lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n")
+    yield
+    lab.exec("dh1", ["rm", CONF])
+    lab.exec(host, ["rm", FAILING])
+    lab.exec(host, ["systemctl", "daemon-reload"])
+
+
+class UpgradeCase(LabCase):
+    """The class's one test begins with `release` on every host."""
+
+    release = "1.0.0"
+    setup_seconds, alone = 100, True  # it compiles two packages, unless they are in the cache
+
+    @classmethod
+    def setUpClass(cls):
+        try:
+            cls.old = releases.package(cls.release)
+        except CannotRun as e:
+            raise unittest.SkipTest(str(e)) from e
+        cls.new = releases.present_package()
+        cls.new_lab()
+
+    def setUp(self):
+        self.lab.all(lambda host: releases.install(host, self.old))
+
+    def upgrade(self, *hosts):
+        for host in hosts or [h.name for h in self.lab.hosts]:
+            releases.install(self.lab.host(host), self.new)
+            self.assertNotIn(self.release, self.ok("--version", host=host))
+
+    def ok(self, *argv, expect=SUCCEEDED, host="dh1"):
+        """Returns all that dhetcd said."""
+        done = self.dhetcd(*argv, host=host)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def ask(self, *argv, expect=SUCCEEDED, host="dh1"):
+        done = self.dhetcd(*argv, "--json=short", host=host)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return json.loads(done.stdout)
+
+    def listed(self, host="dh1"):
+        return {job["job"]: job["state"] for job in self.ask("list", host=host)}
+
+    def key(self, name, value=None):
+        if value:
+            self.lab.etcdctl("dh1", "put", name, value)
+        return self.lab.etcdctl("dh1", "get", "--print-value-only", name).stdout.strip()
+
+    def stuck_after_promotion(self, number):
+        with failing(self.lab, f"dh{number}", "*-finish-*"):
+            job = self.ask("add", address(number), expect=STUCK)
+        self.assertEqual({s["step"]: s["state"] for s in job["steps"]}["promote"], "done")
+        return job["job"]
+
+    def stuck_in_rollback(self, number):
+        with failing(self.lab, f"dh{number}", "*-Enable.*|*-Undo.*"):
+            job = self.ask("add", address(number), expect=STUCK)
+        self.assertIn("undoing", {s["state"] for s in job["steps"]})
+        return job["job"]
+
+    def run_schedule(self, number):
+        """Asks for the job as the schedule's unit does at its date; returns the job when it has ended."""
+        job = self.call("AddScheduled", "s", address(number))
+        self.dhetcd("watch", job)
+        return self.ask("show", job)
+
+    def call(self, method, *arguments):
+        """Returns the first value of a method's answer."""
+        said = self.lab.exec("dh1", [*BUSCTL, method, *arguments], timeout=200).stdout
+        return json.loads(said)["data"][0] if said else None
