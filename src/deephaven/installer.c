@@ -123,8 +123,9 @@ static int read_cnf(Installer *i, gid_t gid, char **reterr) {
         if (r < 0)
                 return r;
         r = read_file(path, CNF_SIZE_MAX, false, &text, &size);
-        if (r >= 0)
-                r = cluster_cnf_parse(text, size, &c, &why);
+        if (r < 0)
+                return fail_to_read(reterr, r, path, CNF_SIZE_MAX);
+        r = cluster_cnf_parse(text, size, &c, &why);
         if (r < 0)
                 return fail(reterr, r, "%s: %s", path, error_text(why, r));
         wrong = cluster_cnf_error(c);

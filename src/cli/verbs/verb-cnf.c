@@ -61,8 +61,12 @@ static int open_file(const char *path, CnfFile *ret) {
         if (!ret->path)
                 return errno == ENOENT ? say_absent(path) : say_failed(path, "cannot be read", -errno, NULL);
         r = read_file(ret->path, CNF_SIZE_MAX, /* follow= */ false, &ret->data, &ret->size);
-        if (r >= 0)
-                r = cluster_cnf_parse(ret->data, ret->size, &ret->cnf, &why);
+        if (r < 0) {
+                r = fail_to_read(&why, r, ret->path, CNF_SIZE_MAX);
+                fprintf(stderr, "dhetcd: %s\n", error_text(why, r));
+                return EXIT_FAILED;
+        }
+        r = cluster_cnf_parse(ret->data, ret->size, &ret->cnf, &why);
         return r < 0 ? say_failed(ret->path, "cannot be read", r, why) : EXIT_DONE;
 }
 

@@ -117,7 +117,7 @@ int settings_adopt(const Call *c, const Stage *s, char **reterr) {
                 return r;
         r = read_file(config_path, CONFIG_YAML_SIZE_MAX, /* follow= */ false, &text, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", DH_ETCD_CONFIG, strerror(-r));
+                return fail_to_read(reterr, r, DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX);
         r = config_yaml_parse(text, size, &config, reterr);
         if (r < 0)
                 return r;
