@@ -20,7 +20,8 @@ snapshot that a job of this host saved and whether its SHA-256 is right, what it
 command that does it. It changes nothing and ends with exit code 1. It refuses, with the option too, while a majority of the
 members answers, while another job runs or waits on this host, where this host is no voting member, where this member has
 no data (without *--from-snapshot=*), and where a part of its data is outside of the data directory: by *wal-dir* in
-_config.yaml_, or by a symbolic link.
+_config.yaml_, or by a symbolic link. With *--from-snapshot=* it is also refused where neither _/usr/bin_ nor _/usr/local/bin_ has
+an *etcdutl* or *etcdctl* of the same minor version as *etcd*.
 
 With it, the rescue is a job like others: *list*, *watch*, *show*, *cancel* and the journal know it, and killed at any point it
 is recovered. Its steps: lock this host; stop and disable *dh-etcd*; move the data directory aside to

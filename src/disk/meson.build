@@ -3,7 +3,7 @@
 disk = declare_dependency(
   link_with : static_library('disk',
     'add-timer.c', 'data-directory.c', 'data-fill.c', 'data-owner.c', 'data-path.c', 'data-place.c', 'lock-file.c',
-    'own-address.c', 'roots.c',
+    'own-address.c', 'restore-program.c', 'roots.c',
     include_directories : src_inc,
     dependencies : deephaven),
   dependencies : deephaven)

@@ -39,6 +39,7 @@ else
       '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'record-format' : [[], [txn, disk]],
     'rescue-snapshot' : [[], jobs],
+    'restore-program' : [[], disk],
     'roster' : [[], jobs],
     'schedule' : [[], disk],
     'snapshot' : [['snapshot-fixture.c'], txn],

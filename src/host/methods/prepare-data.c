@@ -16,6 +16,7 @@
 #include "disk/data-directory.h"
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
+#include "disk/restore-program.h"
 #include "host/method.h"
 #include "host/places.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -81,32 +82,20 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
 
 /* ---- filling ---- */
 
-/* etcdctl cannot restore any more from etcd 3.6 on, and etcdutl is there from 3.5 on. NULL: neither. */
-static const char *restore_program(void) {
-        static const char *const programs[] = { "/usr/bin/etcdutl", "/usr/local/bin/etcdutl", "/usr/bin/etcdctl",
-                                                "/usr/local/bin/etcdctl" };
-
-        for (size_t i = 0; i < ELEMENTSOF(programs); i++)
-                if (access(programs[i], X_OK) >= 0)
-                        return programs[i];
-        return NULL;
-}
-
 /* etcd's snapshot as a cluster of this member alone. The IDs of a cluster and its members come from their peer URLs and
  * the token: with the old token, old members that come back could take it for their own, and overwrite what it has. */
 static int restore_snapshot(const Call *c, const char *data, const char *snapshot, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        const char *program = restore_program();
-        _cleanup_free_ char *cluster = NULL, *token = NULL;
+        _cleanup_free_ char *program = NULL, *cluster = NULL, *token = NULL;
         int r = admin_user_need_etcd(&c->admin, reterr);
 
         if (r >= 0)
                 r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
         if (r < 0)
                 return r;
-        if (!program)
-                return fail(reterr, -ENOENT,
-                            "there is neither etcdutl nor etcdctl in /usr/bin or /usr/local/bin; install one of them");
+        r = restore_program_find(NULL, &program, reterr);
+        if (r < 0)
+                return r;
         if (path_exists(snapshot) <= 0)
                 return fail(reterr, -ENOENT, "%s is not there", snapshot);
         if (!config->name || !config->initial_advertise_peer_urls || !config->initial_cluster_token)
@@ -118,10 +107,10 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
         if (!cluster || !token || setenv("ETCDCTL_API", "3", 1) < 0)
                 return -ENOMEM;
         return data_fill_run(data,
-                             (char *const[]){ (char *) program, (char *) "snapshot", (char *) "restore",
-                                              (char *) snapshot, (char *) "--name", config->name,
-                                              (char *) "--initial-cluster", cluster, (char *) "--initial-cluster-token",
-                                              token, (char *) "--initial-advertise-peer-urls",
+                             (char *const[]){ program, (char *) "snapshot", (char *) "restore", (char *) snapshot,
+                                              (char *) "--name", config->name, (char *) "--initial-cluster", cluster,
+                                              (char *) "--initial-cluster-token", token,
+                                              (char *) "--initial-advertise-peer-urls",
                                               config->initial_advertise_peer_urls, NULL },
                              c->admin.etcd_uid, c->admin.gid, reterr);
 }

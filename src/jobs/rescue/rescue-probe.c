@@ -8,6 +8,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "disk/lock-file.h"
+#include "disk/restore-program.h"
 #include "jobs/preflight/preflight.h"
 #include "jobs/steps/steps.h"
 #include "rescue.h"
@@ -293,9 +294,17 @@ static int find_snapshots(Work *w, RescueView *v, char **reterr) {
         int r;
 
         if (w->request->rescue.snapshot) {
+                _cleanup_free_ char *program = NULL;
+
                 r = rescue_snapshot_find(w, &v->chosen, reterr);
-                if (r >= 0)
-                        r = rescue_snapshot_verify(&v->chosen, reterr);
+                if (r < 0)
+                        return r;
+
+                r = rescue_snapshot_verify(&v->chosen, reterr);
+                if (r < 0)
+                        return r;
+
+                r = restore_program_find(NULL, &program, reterr);
                 if (r < 0)
                         return r;
         }

@@ -415,6 +415,26 @@ class RescueSecond(RescueCase):
         return done.stdout + done.stderr
 
 
+class RescueProgram(RescueCase):
+    """etcd and etcdctl are 3.4.23; the etcdutl beside them is 3.5.16."""
+
+    seconds = 80
+    lab_options = {"hosts": 2, "members": 2, "etcd_version": "3.4.23", "switches": {"ca": "same"}}
+
+    def test_refused_before_etcd_is_stopped(self):
+        self.assertEqual(self.dhetcd("backup").returncode, SUCCEEDED)
+        backup = self.newest_job()["job"]
+        self.lose_dh2()
+        before, started = self.files(), self.etcd_started("dh1")
+        self.lab.exec("dh1", ["mv", "/usr/bin/etcdctl", "/root"])
+        said = self.rescue(YES, f"--from-snapshot={backup}", expect=REFUSED)
+        self.assertIn("/usr/bin/etcdutl is of etcd 3.5, and this host has etcd 3.4", said)
+        self.assertEqual((self.files(), self.etcd_started("dh1")), (before, started))
+
+        self.lab.exec("dh1", ["mv", "/root/etcdctl", "/usr/bin"])
+        self.rescue_from(backup)
+
+
 class RescueOldest(RescueCase):
     """The same with etcd 3.4.23, which has no etcdutl."""
 
