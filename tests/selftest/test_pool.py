@@ -112,7 +112,7 @@ class Resuming(PoolCase):
         self.record.add(Result("a", "passed"))
         self.record.add(Result("b", "failed"))
         with open(self.record.path, "a", encoding="utf-8") as f:
-            f.write('{"test": "c", "outc')
+            f.write('\n{"test": "c", "outc')
         self.reopen(resume=True)
         self.assertEqual(self.record.passed(), {"a"})
         self.record.add(Result("b", "passed"))

@@ -63,6 +63,8 @@ class Record:
         os.truncate(self.path, len(whole[0]) + len(whole[1]))
         results = {}
         for number, line in enumerate(whole[0].splitlines(), 1):
+            if not line.strip():
+                continue
             try:
                 result = Result(**json.loads(line))
                 results[result.test] = result
