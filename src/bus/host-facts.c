@@ -48,6 +48,7 @@ static const struct {
         FIELD(LIST, config.all_settings),
         FIELD(TEXT, config.settings_error),
         FIELD(TEXT, authorities),
+        FIELD(LIST, tls),
         FIELD(LIST, certificates),
         FIELD(TEXT, data_directory.path),
         FIELD(TEXT, data_directory.refused),

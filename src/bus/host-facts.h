@@ -42,6 +42,7 @@ typedef struct HostFacts {
                 const char *settings_error; /* why that is missing, or why a file that it names cannot be read */
         } config;
         const char *authorities;    /* PEM of all CA certificates that it trusts, peer's and client's */
+        const json_t *tls;          /* the member's own certificates: deephaven/tls/member-tls.h; NULL of dhetcd 1.0 */
         const json_t *certificates; /* [ { "file": s, "not_before_usec": int, "not_after_usec": int } ] */
 
         struct {

@@ -58,36 +58,6 @@ int authorities_missing(const char *pem, const char *add, char **ret_pem, char *
         return format_certificates(&wanted, &present, ret_pem);
 }
 
-int authorities_add_file(const char *path, const char *add, char **reterr) {
-        _cleanup_free_ char *text = NULL, *missing = NULL, *new_text = NULL;
-        size_t size;
-        int r;
-
-        r = read_file(path, PEM_SIZE_MAX, /* follow= */ false, &text, &size);
-        if (r == -ELOOP)
-                return fail(reterr, r, "%s is a symbolic link; name the file it leads to as trusted-ca-file", path);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
-        if (strlen(text) != size)
-                return fail(reterr, -EBADMSG, "%s is not a PEM text", path);
-
-        r = authorities_missing(text, add, &missing, reterr);
-        if (r < 0)
-                return fail_prefix(reterr, r, "%s", path);
-        if (missing[0] == '\0') {
-                r = fsync_parent(path); /* an earlier call may have died before it */
-                return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", path, strerror(-r)) : 0;
-        }
-
-        new_text = format("%s%s%s", text, size > 0 && text[size - 1] != '\n' ? "\n" : "", missing);
-        if (!new_text)
-                return -ENOMEM;
-        if (strlen(new_text) > PEM_SIZE_MAX)
-                return fail(reterr, -EFBIG, "%s would grow above %u bytes", path, PEM_SIZE_MAX);
-        r = replace_file_durable(path, new_text, strlen(new_text));
-        return r < 0 ? fail(reterr, r, "%s cannot be replaced: %s", path, strerror(-r)) : 1;
-}
-
 static int time_of(const ASN1_TIME *t, uint64_t *ret) {
         struct tm tm;
         time_t seconds;
@@ -125,7 +95,6 @@ typedef struct Candidate {
 typedef struct Search {
         Candidate *items;
         size_t n;
-        Certificates authorities;
 } Search;
 
 static void search_done(Search *s) {
@@ -135,7 +104,6 @@ static void search_done(Search *s) {
                 EVP_PKEY_free(s->items[i].key);
         }
         free(s->items);
-        certificates_done(&s->authorities);
 }
 
 /* An encrypted key is none that we could use: never ask for its password. */
@@ -143,7 +111,7 @@ static int no_password(char *buffer, int size, int writing, void *userdata) {
         return 0;
 }
 
-static int search_certificates(Search *s, Candidate *c, const char *text, char **reterr) {
+static int search_certificates(Candidate *c, const char *text, char **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
@@ -151,18 +119,12 @@ static int search_certificates(Search *s, Candidate *c, const char *text, char *
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", c->path);
 
-        for (size_t i = 0; i < list.n; i++) {
-                bool authority = certificate_is_authority(list.items[i]);
-
-                if (authority) {
-                        r = certificates_add(&s->authorities, list.items[i]);
-                        if (r < 0)
-                                return r;
-                } else if (!c->certificate) {
-                        if (!X509_up_ref(list.items[i]))
-                                return -ENOMEM;
-                        c->certificate = list.items[i];
-                }
+        for (size_t i = 0; i < list.n && !c->certificate; i++) {
+                if (certificate_is_authority(list.items[i]))
+                        continue;
+                if (!X509_up_ref(list.items[i]))
+                        return -ENOMEM;
+                c->certificate = list.items[i];
         }
 
         return 0;
@@ -186,7 +148,7 @@ static int search_file(Search *s, const char *path, char **reterr) {
         if (r < 0)
                 return 0; /* a directory, too large, or unreadable: skip it */
 
-        r = search_certificates(s, c, text, reterr);
+        r = search_certificates(c, text, reterr);
         bio = r < 0 ? NULL : BIO_new_mem_buf(text, (int) size);
         if (bio)
                 c->key = PEM_read_bio_PrivateKey(bio, NULL, no_password, NULL);
@@ -219,16 +181,12 @@ static int search_directory(Search *s, const char *dir, char **reterr) {
         return r;
 }
 
-int client_credentials_find(const char *dir, char **ret_authorities, char **ret_cert_path, char **ret_key_path,
-                            char **reterr) {
-        _cleanup_free_ char *authorities = NULL, *cert = NULL, *key = NULL;
+int client_credentials_find(const char *dir, char **ret_cert_path, char **ret_key_path, char **reterr) {
+        _cleanup_free_ char *cert = NULL, *key = NULL;
         _cleanup_(search_done) Search s = { .n = 0 };
         int r;
 
         r = search_directory(&s, dir, reterr);
-        if (r < 0)
-                return r;
-        r = format_certificates(&s.authorities, NULL, &authorities);
         if (r < 0)
                 return r;
 
@@ -241,7 +199,6 @@ int client_credentials_find(const char *dir, char **ret_authorities, char **ret_
                                         return -ENOMEM;
                         }
 
-        *ret_authorities = TAKE_PTR(authorities);
         *ret_cert_path = TAKE_PTR(cert);
         *ret_key_path = TAKE_PTR(key);
         return 0;

@@ -16,16 +16,10 @@ int authorities_of(const char *pem, char **ret_pem, char **reterr) _must_check_;
 /* The CA certificates of `add` that are not in `pem`, as PEM; "" where none: then everything is trusted already. */
 int authorities_missing(const char *pem, const char *add, char **ret_pem, char **reterr) _must_check_;
 
-/* Appends to the file those of `add` it does not have, durably, metadata kept. 1 when changed, 0 when not. -ELOOP for a
- * symlink. */
-int authorities_add_file(const char *path, const char *add, char **reterr) _must_check_;
-
 /* The validity of the first certificate in a PEM text, microseconds since the epoch. -ENODATA where there is none. */
 int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *ret_not_after,
                          char **reterr) _must_check_;
 
-/* Searches the files of a directory (not below it) for what a TLS client needs: a bundle of CA certificates (all
- * found), and a certificate that is no CA with the private key that fits it. Paths are NULL, the bundle "", where none;
- * the caller frees all three. */
-int client_credentials_find(const char *dir, char **ret_authorities, char **ret_cert_path, char **ret_key_path,
-                            char **reterr) _must_check_;
+/* Searches the files of a directory (not below it) for a certificate that is no CA, and the private key that fits it.
+ * Both paths are NULL where there is none; the caller frees them. */
+int client_credentials_find(const char *dir, char **ret_cert_path, char **ret_key_path, char **reterr) _must_check_;

@@ -64,18 +64,31 @@ static int secret_reserve(Secret *s, size_t more) {
         return 0;
 }
 
+static void package_entry_done(PackageEntry *e) {
+        archive_entry_free(e->metadata);
+        free(e->path);
+        if (e->data)
+                explicit_bzero(e->data, e->size);
+        free(e->data);
+}
+
+void package_archive_remove(PackageArchive *p, const char *path) {
+        size_t kept = 0;
+
+        for (size_t i = 0; i < p->n; i++) {
+                if (path_is_below(p->entries[i].path, path))
+                        package_entry_done(p->entries + i);
+                else
+                        p->entries[kept++] = p->entries[i];
+        }
+        p->n = kept;
+}
+
 PackageArchive *package_archive_free(PackageArchive *p) {
         if (!p)
                 return NULL;
-        for (size_t i = 0; i < p->n; i++) {
-                PackageEntry *e = &p->entries[i];
-
-                archive_entry_free(e->metadata);
-                free(e->path);
-                if (e->data)
-                        explicit_bzero(e->data, e->size);
-                free(e->data);
-        }
+        for (size_t i = 0; i < p->n; i++)
+                package_entry_done(p->entries + i);
         free(p->entries);
         free(p);
         return NULL;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The configuration package as a list of entries in memory. Private to package.c. All contents are wiped when freed:
+/* The configuration package as a list of entries in memory. All contents are wiped when freed:
  * the package holds keys and passwords. */
 
 #include <archive_entry.h>
@@ -36,6 +36,9 @@ int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size,
 /* Whether two archives are the same, entry by entry: paths, types, modes, owners, times, links, xattrs, ACLs, contents.
  */
 bool package_archive_equal(const PackageArchive *a, const PackageArchive *b);
+
+/* Removes the entry at a path, and all below it. */
+void package_archive_remove(PackageArchive *p, const char *path);
 
 int package_entry_set_data(PackageEntry *e, const void *data, size_t size) _must_check_;
 

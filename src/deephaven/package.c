@@ -7,10 +7,10 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "authorities.h"
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
+#include "clients/package-update.h"
 #include "package-archive.h"
 #include "package-check.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -25,7 +25,6 @@ PackageInfo *package_info_free(PackageInfo *p) {
         strv_free(p->names);
         strv_free(p->configured);
         free(p->cluster_id);
-        free(p->authorities);
         free(p);
         return NULL;
 }
@@ -109,45 +108,6 @@ static int collect_configs(const PackageArchive *p, PackageInfo *info, char **re
         return 0;
 }
 
-/* Adds the CA certificates of one file to *all, unless they are in it. */
-static int take_authorities(const PackageEntry *e, char **all, char **reterr) {
-        _cleanup_free_ char *missing = NULL;
-        char *joined;
-        int r;
-
-        /* Parsing is slow, and most files have no certificate or are one more copy of the CA. */
-        if (!strstr(e->data, "CERTIFICATE") || streq(e->data, *all))
-                return 0;
-        r = authorities_missing(*all, e->data, &missing, reterr);
-        if (r < 0)
-                return fail_prefix(reterr, r, "entry '%s'", e->path);
-        joined = format("%s%s", *all, missing);
-        if (!joined)
-                return -ENOMEM;
-        free(*all);
-        *all = joined;
-        return 0;
-}
-
-static int collect_authorities(const PackageArchive *p, char **ret, char **reterr) {
-        _cleanup_free_ char *all = strdup("");
-
-        if (!all)
-                return -ENOMEM;
-        for (size_t i = 0; i < p->n; i++) {
-                int r;
-
-                if (!package_entry_is_file(&p->entries[i]) || p->entries[i].size > PEM_SIZE_MAX)
-                        continue;
-                r = take_authorities(&p->entries[i], &all, reterr);
-                if (r < 0)
-                        return r;
-        }
-
-        *ret = TAKE_PTR(all);
-        return 0;
-}
-
 int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_(package_info_freep) PackageInfo *info = calloc(1, sizeof(PackageInfo));
@@ -160,8 +120,6 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
                 return r;
 
         r = collect_configs(p, info, reterr);
-        if (r >= 0)
-                r = collect_authorities(p, &info->authorities, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", path);
 
@@ -255,42 +213,7 @@ static int merge_passwords(PackageArchive *p, const char *client_dir, char **ret
         return changed;
 }
 
-static int merge_authorities_entry(PackageEntry *e, const char *authorities, char **reterr) {
-        _cleanup_free_ char *own = NULL, *missing = NULL, *text = NULL;
-        int r;
-
-        if (!package_entry_is_file(e) || e->size > PEM_SIZE_MAX || strlen(e->data) != e->size)
-                return 0;
-        r = authorities_of(e->data, &own, reterr);
-        if (r < 0 || own[0] == '\0')
-                return r;
-        r = authorities_missing(e->data, authorities, &missing, reterr);
-        if (r < 0 || missing[0] == '\0')
-                return r;
-
-        text = format("%s%s%s", e->data, e->data[e->size - 1] == '\n' ? "" : "\n", missing);
-        if (!text)
-                return -ENOMEM;
-        r = package_entry_set_data(e, text, strlen(text));
-        explicit_bzero(text, strlen(text)); /* a key may stand beside the certificates */
-        return r < 0 ? r : 1;
-}
-
-static int merge_authorities(PackageArchive *p, const char *authorities, char **reterr) {
-        int changed = 0;
-
-        for (size_t i = 0; authorities && i < p->n; i++) {
-                int r = merge_authorities_entry(&p->entries[i], authorities, reterr);
-
-                if (r < 0)
-                        return fail_prefix(reterr, r, "entry '%s'", p->entries[i].path);
-                changed |= r;
-        }
-
-        return changed;
-}
-
-static int store(const char *path, const PackageArchive *p, char **reterr) {
+int package_store(const char *path, const PackageArchive *p, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *again = NULL;
         _cleanup_free_ char *packed = NULL;
         size_t size;
@@ -309,7 +232,7 @@ static int store(const char *path, const PackageArchive *p, char **reterr) {
         return r < 0 ? fail(reterr, r, "it cannot be replaced: %s", strerror(-r)) : 0;
 }
 
-int package_merge(const char *path, const char *client_dir, const char *authorities, char **reterr) {
+int package_merge(const char *path, const char *client_dir, const Membership *m, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         int passwords, bundles, r;
 
@@ -319,7 +242,7 @@ int package_merge(const char *path, const char *client_dir, const char *authorit
         passwords = merge_passwords(p, client_dir, reterr);
         if (passwords < 0)
                 return passwords;
-        bundles = merge_authorities(p, authorities, reterr);
+        bundles = package_update(p, m, reterr);
         if (bundles < 0)
                 return fail_prefix(reterr, bundles, "%s", path);
         if (passwords == 0 && bundles == 0) {
@@ -327,6 +250,6 @@ int package_merge(const char *path, const char *client_dir, const char *authorit
                 return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", path, strerror(-r)) : 0;
         }
 
-        r = store(path, p, reterr);
+        r = package_store(path, p, reterr);
         return r < 0 ? fail_prefix(reterr, r, "%s", path) : 1;
 }

@@ -17,13 +17,15 @@
 
 #define PACKAGE_SIZE_MAX (16U * 1024U * 1024U)
 
+typedef struct Membership Membership;
+typedef struct PackageArchive PackageArchive;
+
 typedef struct PackageInfo {
         char **nodes;      /* addresses in the order of initial-cluster of its config.yaml files (which must agree with
                             * each other); empty where it has no config.yaml */
         char **names;      /* member names, in the same order */
         char **configured; /* member names that have a config.yaml of their own in it */
         char *cluster_id;  /* initial-cluster-token, or NULL */
-        char *authorities; /* PEM of every distinct CA certificate in it */
 } PackageInfo;
 
 PackageInfo *package_info_free(PackageInfo *p);
@@ -35,7 +37,9 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) _must_ch
  * their metadata):
  *  - the password of each user under `client_dir`/USER/password replaces the one of the same user in the package; users
  *    only on one side are left alone; symlinks, empty files and files above 4 KiB are refused;
- *  - every file in it that holds CA certificates gets those of `authorities` (PEM; may be NULL) that it does not have,
- *    after its own, so that the old and the new CA are both trusted.
+ *  - its clients and its members trust the present members too, as package_update() has it.
  * The result is read again and compared before it replaces the file. 1 when changed, 0 when it already was so. */
-int package_merge(const char *path, const char *client_dir, const char *authorities, char **reterr) _must_check_;
+int package_merge(const char *path, const char *client_dir, const Membership *m, char **reterr) _must_check_;
+
+/* Replaces the file by these entries, in the same way. */
+int package_store(const char *path, const PackageArchive *p, char **reterr) _must_check_;

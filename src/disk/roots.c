@@ -17,6 +17,7 @@
 #include "deephaven/yaml/config-yaml.h"
 
 #define UNIT_DIR "/etc/systemd/system/"
+#define CLIENTS_MAX 1024U
 #define OBSTACLES_MAX 20U
 
 char *const host_unit_files[] = { (char *) UNIT_DIR DH_ETCD_UNIT, (char *) UNIT_DIR DH_ETCD_UNIT ".d",
@@ -64,6 +65,26 @@ static bool is_roots(const char *path) {
         return !path || stat(path, &st) < 0 || st.st_uid == 0;
 }
 
+/* Clients may share their files through links. Only root's own links make a file elsewhere part of a job. */
+static int add_shared_client_files(char ***roots) {
+        static const char *const files[] = { "endpoints", "cacert", "cacert.pem" };
+        _cleanup_(closedirp) DIR *d = opendir(DH_CLIENT_DIR);
+        const struct dirent *e;
+
+        for (unsigned n = 0; d && n < CLIENTS_MAX && (e = readdir(d)); n++)
+                for (size_t i = 0; i < ELEMENTSOF(files) && e->d_name[0] != '.'; i++) {
+                        _cleanup_free_ char *path = format("%s/%s/%s", DH_CLIENT_DIR, e->d_name, files[i]);
+                        struct stat st;
+
+                        if (!path)
+                                return -ENOMEM;
+                        if (stat(path, &st) >= 0 && S_ISREG(st.st_mode) &&
+                            add_elsewhere(roots, path, /* directory= */ false, NULL) == -ENOMEM)
+                                return -ENOMEM;
+                }
+        return 0;
+}
+
 int host_roots(char ***ret, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_strv_ char **roots = NULL;
@@ -85,6 +106,9 @@ int host_roots(char ***ret, char **reterr) {
                 if (r >= 0 && !is_roots(c->client.trusted_ca_file))
                         r = add_elsewhere(&roots, c->client.trusted_ca_file, /* directory= */ false, reterr);
         }
+        if (r < 0)
+                return r;
+        r = add_shared_client_files(&roots);
         if (r < 0)
                 return r;
         *ret = TAKE_PTR(roots);

@@ -9,7 +9,6 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "request.h"
-#include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
 
 #define EDITS_MAX 16U
@@ -45,26 +44,4 @@ int edit_config(const Stage *s, const json_t *values, char **reterr) {
                         (ConfigEdit){ key, json_string_value(value), is_plain_value(key, json_string_value(value)) };
         }
         return config_yaml_edit_file(path, edits, n, reterr);
-}
-
-static int trust_in_staged_file(const Stage *s, const char *path, const char *pem, char **reterr) {
-        _cleanup_free_ char *copy = NULL;
-        int r = path ? stage_path(s, path, &copy, reterr) : 0;
-
-        if (r < 0)
-                return fail_prefix(reterr, r, "trusted-ca-file of %s", DH_ETCD_CONFIG);
-        return path ? authorities_add_file(copy, pem, reterr) : 0;
-}
-
-int trust_authorities(const Stage *s, const char *pem, char **reterr) {
-        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-        _cleanup_free_ char *path = NULL;
-        int r;
-
-        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
-        if (r >= 0)
-                r = config_yaml_read(path, &c, reterr);
-        if (r >= 0)
-                r = trust_in_staged_file(s, c->peer.trusted_ca_file, pem, reterr);
-        return r < 0 ? r : trust_in_staged_file(s, c->client.trusted_ca_file, pem, reterr);
 }

@@ -9,5 +9,3 @@ char *call_package_path(const Call *c);
 
 /* Edits config.yaml as given by {KEY: value, or null to remove it}. */
 int edit_config(const Stage *s, const json_t *values, char **reterr) _must_check_;
-/* Adds CA certificates to the files that config.yaml trusts. */
-int trust_authorities(const Stage *s, const char *pem, char **reterr) _must_check_;

@@ -8,6 +8,7 @@ host_request = declare_dependency(
 executable('dhetcd-host',
   'command.c', 'dhetcd-host.c', 'edit-config.c', 'method.c', 'places.c', 'run-unit.c', 'script.c', 'stage.c', 'stop.c',
   'unit-files.c',
+  'clients/client-edit.c', 'clients/client-folder.c', 'clients/client-keep.c', 'clients/member-trust.c',
   'methods/admin-user.c', 'methods/configure.c', 'methods/describe.c', 'methods/enable.c', 'methods/examine.c',
   'methods/generate.c', 'methods/manage-unit.c', 'methods/own-data.c', 'methods/prepare-data.c',
   'methods/script-output.c', 'methods/set-timer.c', 'methods/take-snapshot.c', 'methods/try-connect.c',

@@ -31,16 +31,27 @@ static int stage_new(const Call *c, Stage *ret, char **reterr) {
 
 /* ---- paths ---- */
 
+/* Who has made the links on the way to a file, root apart. */
+typedef struct LinkOwner {
+        uid_t uid; /* 0: nobody */
+        bool several;
+} LinkOwner;
+
 /* The target of the link at `path`, in the copy where there is one; "" where it is no link. */
-static void read_link(const Stage *s, const char *path, char ret[static PATH_MAX]) {
+static void read_link(const Stage *s, const char *path, LinkOwner *owner, char ret[static PATH_MAX]) {
         _cleanup_free_ char *at = format("%s%s", strv_covers(s->roots, path) ? s->copies : "", path);
-        ssize_t n = at ? readlink(at, ret, PATH_MAX - 1) : -1;
+        struct stat st;
+        ssize_t n = at && lstat(at, &st) >= 0 ? readlink(at, ret, PATH_MAX - 1) : -1;
 
         ret[n > 0 ? n : 0] = '\0';
+        if (n <= 0 || st.st_uid == 0)
+                return;
+        owner->several = owner->several || (owner->uid != 0 && owner->uid != st.st_uid);
+        owner->uid = st.st_uid;
 }
 
 /* Component by component: `real` has no link any more, `left` is still to be followed. */
-static int resolve_staged_path(const Stage *s, const char *path, char **ret) {
+static int resolve_staged_path(const Stage *s, const char *path, LinkOwner *owner, char **ret) {
         _cleanup_free_ char *real = strdup(""), *left = strdup(path);
         unsigned links = 0;
 
@@ -54,7 +65,7 @@ static int resolve_staged_path(const Stage *s, const char *path, char **ret) {
                         return -ENOMEM;
                 free(left);
                 left = NULL;
-                read_link(s, next, target);
+                read_link(s, next, owner, target);
                 if (*target) {
                         if (++links > LINKS_MAX)
                                 return -ELOOP;
@@ -80,9 +91,9 @@ static int resolve_staged_path(const Stage *s, const char *path, char **ret) {
         return 0;
 }
 
-int stage_path(const Stage *s, const char *path, char **ret, char **reterr) {
+static int find_copy(const Stage *s, const char *path, LinkOwner *owner, char **ret, char **reterr) {
         _cleanup_free_ char *real = NULL, *copy = NULL;
-        int r = path[0] == '/' ? resolve_staged_path(s, path, &real) : -EINVAL;
+        int r = path[0] == '/' ? resolve_staged_path(s, path, owner, &real) : -EINVAL;
 
         if (r < 0)
                 return fail(reterr, r, "'%s' cannot be followed: %s", SHORT(path), strerror(-r));
@@ -94,6 +105,28 @@ int stage_path(const Stage *s, const char *path, char **ret, char **reterr) {
                 return -ENOMEM;
         if (path_exists(copy) <= 0)
                 return fail(reterr, -ENOENT, "%s is not there", path);
+        *ret = TAKE_PTR(copy);
+        return 0;
+}
+
+int stage_path(const Stage *s, const char *path, char **ret, char **reterr) {
+        return find_copy(s, path, &(LinkOwner){}, ret, reterr);
+}
+
+int stage_path_of_account(const Stage *s, const char *path, char **ret, char **reterr) {
+        _cleanup_free_ char *copy = NULL;
+        LinkOwner owner = {};
+        struct stat st;
+        int r;
+
+        r = find_copy(s, path, &owner, &copy, reterr);
+        if (r < 0)
+                return r;
+        if (lstat(copy, &st) < 0)
+                return fail(reterr, -errno, "%s cannot be examined: %s", path, strerror(errno));
+        if (owner.several || (owner.uid != 0 && owner.uid != st.st_uid))
+                return fail(reterr, -EPERM,
+                            "%s leads to another user's file, by a symbolic link that root did not make", path);
         *ret = TAKE_PTR(copy);
         return 0;
 }

@@ -39,3 +39,7 @@ int stage_path(const Stage *s, const char *path, char **ret, char **reterr) _mus
 
 /* The same in a directory of another account: -EXDEV where a link in it leads out of it. */
 int stage_path_below(const Stage *s, const char *dir, const char *path, char **ret, char **reterr) _must_check_;
+
+/* The same where another account may have made the links: such a link may only lead to that account's own file, else
+ * -EPERM. */
+int stage_path_of_account(const Stage *s, const char *path, char **ret, char **reterr) _must_check_;

@@ -29,6 +29,7 @@ int election_call(const char *cluster_id, const char *member_id, char **reterr) 
         r = etcd_client_new(&(EtcdOptions){ .ca_file = config->peer.trusted_ca_file,
                                             .cert_file = config->peer.cert_file,
                                             .key_file = config->peer.key_file,
+                                            .unverified = !config->peer.trusted_ca_file && !config->peer.cert_file,
                                             .cancel_fd = -1 },
                             &peer, reterr);
         if (r < 0)

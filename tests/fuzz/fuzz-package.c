@@ -8,7 +8,7 @@
 #include <archive.h>
 
 #include "basic/string-util.h"
-#include "deephaven/authorities.h"
+#include "deephaven/clients/package-update.h"
 #include "deephaven/package-archive.h"
 #include "deephaven/package.h"
 
@@ -125,12 +125,9 @@ static void check_archive(const PackageArchive *p) {
 }
 
 static void check_info(const PackageInfo *info) {
-        _cleanup_free_ char *authorities = NULL;
-
         MUST(strv_length(info->nodes) == strv_length(info->names));
         STRV_FOREACH (node, info->nodes)
                 MUST(address_check(*node) >= 0);
-        MUST(authorities_of(info->authorities, &authorities, NULL) >= 0 && streq(authorities, info->authorities));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -6,7 +6,6 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 
 #include "test-util.h"
 
@@ -155,38 +154,6 @@ static void test_missing(void **state) {
         assert_string_equal(no_leaf, "");
 }
 
-static void test_add_file(void **state) {
-        _cleanup_free_ char *path = format("%s/ca.crt", dir), *link = format("%s/link.crt", dir), *why = NULL,
-                            *text = NULL;
-        _cleanup_free_ char *before = format("# ours\n%.*s", (int) strlen(ca_old) - 1, ca_old), *after = NULL;
-        struct stat st;
-        char value[8];
-
-        assert_int_equal(
-                write_file_durable(path, before, strlen(before), 0644, geteuid() == 0 ? 77 : (uid_t) -1, (gid_t) -1),
-                0);
-        assert_int_equal(setxattr(path, "user.test", "kept", 4, 0), 0);
-        assert_int_equal(authorities_add_file(path, ca_old, &why), 0);
-        assert_int_equal(authorities_add_file(path, ca_new, &why), 1);
-        assert_int_equal(authorities_add_file(path, ca_new, &why), 0);
-
-        after = format("%s\n%s", before, ca_new);
-        assert_int_equal(read_file(path, PEM_SIZE_MAX, false, &text, NULL), 0);
-        assert_string_equal(text, after);
-        assert_int_equal(stat(path, &st), 0);
-        assert_int_equal(st.st_mode & 07777, 0644);
-        if (geteuid() == 0)
-                assert_int_equal(st.st_uid, 77);
-        assert_int_equal(getxattr(path, "user.test", value, sizeof(value)), 4);
-
-        assert_int_equal(symlink("ca.crt", link), 0);
-        assert_int_equal(authorities_add_file(link, ca_v1, &why), -ELOOP);
-        assert_int_equal(unlink(path), 0);
-        assert_int_equal(authorities_add_file(path, ca_v1, &why), -ENOENT);
-        assert_non_null(strstr(why, path));
-        assert_int_equal(unlink(link), 0);
-}
-
 static void test_validity(void **state) {
         _cleanup_free_ char *why = NULL;
         uint64_t from, to;
@@ -204,15 +171,12 @@ static void put(const char *name, const char *text) {
 }
 
 static void test_credentials(void **state) {
-        _cleanup_free_ char *bundle = format("%s%s", ca_old, ca_new), *below = format("%s/below", dir), *cert, *key,
-                            *ca;
+        _cleanup_free_ char *bundle = format("%s%s", ca_old, ca_new), *below = format("%s/below", dir), *cert, *key;
         _cleanup_free_ char *why = NULL, *fifo = format("%s/fifo", dir);
 
-        assert_int_equal(client_credentials_find(dir, &ca, &cert, &key, NULL), 0);
-        assert_string_equal(ca, "");
+        assert_int_equal(client_credentials_find(dir, &cert, &key, NULL), 0);
         assert_null(cert);
         assert_null(key);
-        free(ca);
 
         put("0-password", "secret");
         put("1-other", other_key);
@@ -223,28 +187,25 @@ static void test_credentials(void **state) {
         assert_int_equal(mkdir(below, 0700), 0);
         put("below/key", leaf_key);
         assert_int_equal(mkfifo(fifo, 0600), 0);
-        assert_int_equal(client_credentials_find(dir, &ca, &cert, &key, NULL), 0);
-        assert_string_equal(ca, bundle);
+        assert_int_equal(client_credentials_find(dir, &cert, &key, NULL), 0);
         assert_null(cert);
         assert_null(key);
-        free(ca);
 
         put("6-key", leaf_key);
-        assert_int_equal(client_credentials_find(dir, &ca, &cert, &key, NULL), 0);
+        assert_int_equal(client_credentials_find(dir, &cert, &key, NULL), 0);
         assert_string_equal(strrchr(cert, '/'), "/5-certificate");
         assert_string_equal(strrchr(key, '/'), "/6-key");
 
         put("7-broken", "-----BEGIN CERTIFICATE-----\n");
-        assert_int_equal(client_credentials_find(dir, &(char *){ NULL }, &(char *){ NULL }, &(char *){ NULL }, &why),
-                         -EBADMSG);
+        assert_int_equal(client_credentials_find(dir, &(char *){ NULL }, &(char *){ NULL }, &why), -EBADMSG);
         assert_non_null(strstr(why, "7-broken"));
 }
 
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_authorities_of), cmocka_unit_test(test_crlf),     cmocka_unit_test(test_damaged),
-                cmocka_unit_test(test_missing),        cmocka_unit_test(test_add_file), cmocka_unit_test(test_validity),
-                cmocka_unit_test(test_credentials),
+                cmocka_unit_test(test_authorities_of), cmocka_unit_test(test_crlf),
+                cmocka_unit_test(test_damaged),        cmocka_unit_test(test_missing),
+                cmocka_unit_test(test_validity),       cmocka_unit_test(test_credentials),
         };
 
         return cmocka_run_group_tests(tests, make_all, drop_all);

@@ -15,6 +15,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
+#include "deephaven/clients/membership.h"
 #include "deephaven/package.h"
 
 #define MTIME 1700000000
@@ -170,7 +171,7 @@ static void test_inspect(void **state) {
                         "dh-etcd/server/2/config.yaml",
                         "dh-etcd/ca.crt",
                 };
-                _cleanup_free_ char *bundle = format("%s%s%s", ca_old, ca_new, ca_old), *both = NULL;
+                _cleanup_free_ char *bundle = format("%s%s%s", ca_old, ca_new, ca_old);
                 _cleanup_(package_info_freep) PackageInfo *info = NULL;
                 Item items[9];
 
@@ -193,8 +194,6 @@ static void test_inspect(void **state) {
                 assert_int_equal(strv_length(info->configured), 2);
                 assert_string_equal(info->configured[1], "etcd-2");
                 assert_string_equal(info->cluster_id, "c2ca0c898");
-                both = format("%s%s", ca_old, ca_new);
-                assert_string_equal(info->authorities, both);
         }
 }
 
@@ -211,7 +210,6 @@ static void test_inspect_little(void **state) {
         assert_int_equal(inspect(&info, NULL), 0);
         assert_int_equal(strv_length(info->nodes), 0);
         assert_null(info->cluster_id);
-        assert_string_equal(info->authorities, "");
 }
 
 typedef struct HostileCase {
@@ -432,14 +430,17 @@ static void expect_items(const Item *items, size_t n) {
 }
 
 static void merge_and_expect(int format_code, long nsec, const char *xattr) {
-        _cleanup_free_ char *cut = strndup(ca_new, strlen(ca_new) - 1), *both = format("%s\n%s", cut, ca_old);
+        _cleanup_free_ char *cut = strndup(ca_new, strlen(ca_new) - 1),
+                            *both = format("%s\n" TRUST_MARK "%s", cut, ca_old);
+        _cleanup_json_ json_t *request = json_pack("{ss}", "authorities", ca_old);
+        _cleanup_(membership_done) Membership members = {};
         Item items[] = {
                 { .path = "dh-etcd/", .type = AE_IFDIR, .mode = 0755 },
                 { .path = "dh-etcd/z-first", .data = "not sorted", .nsec = nsec },
                 { .path = "dh-etcd/client/root/password", .data = "generated", .mode = 0600, .xattr = xattr },
                 { .path = "dh-etcd/client/schema/password", .data = "generated too", .mode = 0400 },
                 { .path = "dh-etcd/client/schema/endpoints", .data = "" },
-                { .path = "dh-etcd/server/ca.crt", .data = cut, .mode = 0644, .nsec = nsec },
+                { .path = "dh-etcd/client/root/cacert", .data = cut, .mode = 0644, .nsec = nsec },
                 { .path = "dh-etcd/server/latest", .type = AE_IFLNK, .mode = 0777, .link = "1" },
                 { .path = "dh-etcd/server/empty", .data = "" },
         };
@@ -455,7 +456,8 @@ static void merge_and_expect(int format_code, long nsec, const char *xattr) {
         put_password("root", "old one", 7);
         put_password("elsewhere", "x", 1);
 
-        assert_int_equal(package_merge(package, clients, ca_old, NULL), 1);
+        assert_int_equal(membership_parse(request, &members, NULL), 0);
+        assert_int_equal(package_merge(package, clients, &members, NULL), 1);
         items[2].data = "old one";
         items[5].data = both;
         expect_items(items, ELEMENTSOF(items));
@@ -466,8 +468,8 @@ static void merge_and_expect(int format_code, long nsec, const char *xattr) {
         assert_int_equal(getxattr(package, "user.test", value, sizeof(value)), 4);
 
         /* A second time there is nothing to do, and the file is not touched. */
-        assert_int_equal(package_merge(package, clients, ca_old, NULL), 0);
-        assert_int_equal(package_merge(package, clients, NULL, NULL), 0);
+        assert_int_equal(package_merge(package, clients, &members, NULL), 0);
+        assert_int_equal(package_merge(package, clients, &(Membership){}, NULL), 0);
 }
 
 static void test_merge(void **state) {
@@ -484,10 +486,10 @@ static void test_merge_is_reproducible(void **state) {
 
         put_password("root", "old", 3);
         pack(items, 1);
-        assert_int_equal(package_merge(package, clients, NULL, NULL), 1);
+        assert_int_equal(package_merge(package, clients, &(Membership){}, NULL), 1);
         assert_int_equal(digest_file(package, first), 0);
         pack(items, 1);
-        assert_int_equal(package_merge(package, clients, NULL, NULL), 1);
+        assert_int_equal(package_merge(package, clients, &(Membership){}, NULL), 1);
         assert_int_equal(digest_file(package, second), 0);
         assert_string_equal(first, second);
 }
@@ -544,16 +546,16 @@ static void test_merge_refuses(void **state) {
 
                 set_trap(trap, user_dir, password);
                 assert_int_equal(digest_file(package, before), 0);
-                assert_true(package_merge(package, clients, NULL, &why) < 0);
+                assert_true(package_merge(package, clients, &(Membership){}, &why) < 0);
                 assert_non_null(strstr(why, "'root'"));
                 assert_int_equal(digest_file(package, after), 0);
                 assert_string_equal(before, after);
                 assert_int_equal(remove_tree(user_dir), 0);
         }
 
-        assert_int_equal(package_merge(package, none, NULL, &why), -ENOENT);
+        assert_int_equal(package_merge(package, none, &(Membership){}, &why), -ENOENT);
         put_password("root", max, 4096);
-        assert_int_equal(package_merge(package, clients, NULL, &why), 1);
+        assert_int_equal(package_merge(package, clients, &(Membership){}, &why), 1);
 }
 
 #define test(f) cmocka_unit_test_setup_teardown(f, make_dir, drop_dir)

@@ -51,6 +51,16 @@ int certificates_add(Certificates *list, X509 *certificate) {
         return 0;
 }
 
+int certificates_add_all(Certificates *list, const Certificates *more) {
+        for (size_t i = 0; i < more->n; i++) {
+                int r = certificates_add(list, more->items[i]);
+
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
 /* Returns the next "-----BEGIN …CERTIFICATE-----" that begins a line, or NULL. */
 static const char *next_block(const char *text, const char *p) {
         static const char *const names[] = { "CERTIFICATE-----", "X509 CERTIFICATE-----", "TRUSTED CERTIFICATE-----" };

@@ -23,6 +23,7 @@ DEFINE_CLEANUP(X509 *, X509_free)
 bool certificates_contain(const Certificates *list, const X509 *certificate);
 /* Adds a reference to the certificate, unless the list has it. */
 int certificates_add(Certificates *list, X509 *certificate) _must_check_;
+int certificates_add_all(Certificates *list, const Certificates *more) _must_check_;
 
 /* Finds the next certificate of a PEM text from *cursor on, which is moved behind its last line. Keys and comments are
  * skipped. Returns 1, 0 at the end, or -EBADMSG. *ret_start is where its first line begins. */

@@ -28,6 +28,8 @@
 #include "disk/roots.h"
 #include "host/settings/settings.h"
 #include "deephaven/authorities.h"
+#include "deephaven/tls/member-tls.h"
+#include "host/clients/client-folder.h"
 #include "deephaven/vendor-scripts.h"
 #include "deephaven/yaml/config-yaml.h"
 
@@ -205,8 +207,13 @@ json_t *certificate_facts(const char *of_peers, const char *of_clients) {
 }
 
 static void add_trust(json_t *facts, const ConfigYaml *c) {
+        _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *pem = strdup("");
 
+        if (c && config_load(NULL, &config, NULL, NULL) < 0)
+                config = NULL;
+        if (c)
+                FACT(facts, tls, member_tls_describe(c, config ? config->etcd_ca_file : NULL));
         if (c && pem) {
                 add_authorities_of(&pem, c->peer.trusted_ca_file);
                 add_authorities_of(&pem, c->client.trusted_ca_file);
@@ -273,6 +280,7 @@ static json_t *data_directories(void) {
 static void add_obstacles(json_t *facts, const ConfigYaml *c, const UnitState *unit) {
         json_t *obstacles = host_obstacles();
 
+        client_folders_add_obstacles(obstacles);
         if (c && c->data_dir && streq(unit->active_state, "active") && !data_directory_runs(c->data_dir))
                 (void) json_array_append_new(obstacles,
                                              json_sprintf("etcd runs, but not on %s, the data-dir of %s. Set it back, "

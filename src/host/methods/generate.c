@@ -2,10 +2,9 @@
 
 /* Generate: the vendor's generator makes a configuration package for all nodes. It works on copies; what it has made
  * replaces the host's own in a later step. The cluster has passwords already, which replace the generated ones in the
- * package; and its files trust the present CA beside a new one, so that nobody is refused while certificates differ. */
+ * package; and its clients and members trust the present members, which keep their certificates. */
 
-#include <fts.h>
-
+#include "basic/config.h"
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
@@ -13,7 +12,9 @@
 #include "host/edit-config.h"
 #include "host/request.h"
 #include "host/script.h"
-#include "deephaven/authorities.h"
+#include "deephaven/clients/package-update.h"
+#include "deephaven/tls/planted.h"
+#include "host/clients/client-edit.h"
 #include "deephaven/package.h"
 
 #define SERVERS_MAX 64U
@@ -31,48 +32,89 @@ static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
         return script_run(c, &(Script){ .name = "generate", .argv = argv, .stage = stage }, reterr);
 }
 
-/* Every CA certificate in the copies, as PEM; caller frees. */
-static int find_authorities(const Stage *stage, char **ret) {
-        FTS *tree = fts_open((char *const[]){ stage->copies, NULL }, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
-        _cleanup_free_ char *all = strdup("");
-        FTSENT *e;
-        int r = tree && all ? 0 : -ENOMEM;
+/* Root vouches for the certificates of CAFile=. */
+static int read_vouched(Certificates *ret, char **reterr) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_free_ char *text = NULL;
+        int r;
 
-        while (r >= 0 && (e = fts_read(tree))) {
-                _cleanup_free_ char *text = NULL, *own = NULL;
-                char *longer;
-
-                if (e->fts_info != FTS_F ||
-                    read_file(e->fts_path, PEM_SIZE_MAX, /* follow= */ false, &text, NULL) < 0 ||
-                    authorities_of(text, &own, NULL) < 0 || *own == '\0')
-                        continue;
-                longer = format("%s%s", all, own);
-                r = longer ? 0 : -ENOMEM;
-                free(all);
-                all = longer;
-        }
-        if (tree)
-                (void) fts_close(tree);
-        *ret = TAKE_PTR(all);
-        return r;
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+        if (!config->etcd_ca_file)
+                return 0;
+        r = read_file(config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &text, NULL);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be read: %s", config->etcd_ca_file, strerror(-r));
+        return certificates_parse(text, ret, reterr);
 }
 
-/* The members are to trust what the generator has made, not what the owner of the vendor's files has put in its way. */
-static int check_package_authorities(const char *before, const char *trusted, const char *package, char **reterr) {
-        _cleanup_(package_info_freep) PackageInfo *info = NULL;
-        _cleanup_free_ char *other = NULL, *made = NULL;
-        int r = package_inspect(package, &info, reterr);
+/* Peers with auto-tls have certificates that nobody can verify. */
+static int check_peers_match(const PackageTls *tls, const Membership *m, char **reterr) {
+        for (const Node *node = m->nodes; node < m->nodes + m->n_nodes; node++) {
+                const PackageNode *packed = node->joins ? package_tls_find(tls, node->address) : NULL;
 
-        if (r >= 0)
-                r = authorities_missing(trusted, info->authorities, &other, reterr);
-        if (r >= 0)
-                r = authorities_missing(before, other, &made, reterr);
-        if (r < 0 || strlen(made) == strlen(other))
+                for (const Node *old = m->nodes; packed && old < m->nodes + m->n_nodes; old++)
+                        if (old->tls.peer.verifies && !packed->has_peer_certificate)
+                                return fail(reterr, -EKEYREJECTED,
+                                            "%s verifies its peers, and would refuse the new node %s, which has no "
+                                            "cert-file in peer-transport-security. Make config_generator.sh secure the "
+                                            "peers as the members do",
+                                            old->address, node->address);
+        }
+        return 0;
+}
+
+static int check_certificates(const Stage *stage, const char *package, const json_t *scan, const Membership *m,
+                              char **reterr) {
+        _cleanup_(package_archive_freep) PackageArchive *p = NULL;
+        _cleanup_certificates_ Certificates vouched = {};
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        int r;
+
+        r = package_archive_read_file(package, &p, reterr);
+        if (r < 0)
                 return r;
-        return fail(reterr, -EPERM,
-                    "it has a CA that lay in %s before and that no member trusts; find out who put it there, and "
-                    "remove it",
-                    DH_SYSCONFIG_DIR);
+        r = package_tls_read(p, &tls, reterr);
+        if (r < 0)
+                return r;
+        r = read_vouched(&vouched, reterr);
+        if (r < 0)
+                return r;
+
+        r = planted_find(scan, p, &tls, m, &vouched);
+        if (r < 0)
+                return fail(reterr, r, "its certificates cannot be read: %s", strerror(-r));
+        if (r > 0)
+                return fail(reterr, -EPERM,
+                            "it has a CA that lay in %s before, in a file that is not root's, and that no member "
+                            "trusts. Find out who put it there, and remove it; if it is the cluster's own, name a copy "
+                            "as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
+                            DH_SYSCONFIG_DIR);
+
+        r = check_peers_match(&tls, m, reterr);
+        if (r < 0)
+                return r;
+        r = clients_check_authority(stage, m, &tls, reterr);
+        if (r < 0)
+                return r;
+        return package_check_authority(p, &tls, m, reterr);
+}
+
+static int complete_package(const Stage *stage, const json_t *scan, const Membership *m, char **ret, char **reterr) {
+        _cleanup_free_ char *clients = NULL;
+        int r;
+
+        r = stage_path_below(stage, DH_SYSCONFIG_DIR, DH_PACKAGE, ret, reterr);
+        if (r < 0)
+                return r;
+        r = stage_path(stage, DH_CLIENT_DIR, &clients, reterr);
+        if (r < 0)
+                return r;
+        r = check_certificates(stage, *ret, scan, m, reterr);
+        if (r < 0)
+                return r;
+        return package_merge(*ret, clients, m, reterr);
 }
 
 /* What the worker, and every other host, gets of it. */
@@ -94,21 +136,23 @@ static int keep_package(const Call *c, const char *made, char **reterr) {
 }
 
 static int make_package(const Call *c, const Stage *stage, char **reterr) {
-        _cleanup_free_ char *package = NULL, *clients = NULL, *before = NULL, *why = NULL;
-        const char *trusted = call_string(c, "authorities") ?: "";
-        int r = find_authorities(stage, &before);
+        _cleanup_free_ char *package = NULL, *clients = NULL, *why = NULL;
+        _cleanup_(membership_done) Membership membership = {};
+        _cleanup_json_ json_t *scan = NULL;
+        int r;
 
-        if (r >= 0)
-                r = generate_in_stage(c, stage, reterr);
+        r = membership_parse(c->request, &membership, reterr);
         if (r < 0)
                 return r;
-        r = stage_path_below(stage, DH_SYSCONFIG_DIR, DH_PACKAGE, &package, &why);
-        if (r >= 0)
-                r = stage_path(stage, DH_CLIENT_DIR, &clients, &why);
-        if (r >= 0)
-                r = check_package_authorities(before, trusted, package, &why);
-        if (r >= 0)
-                r = package_merge(package, clients, trusted, &why);
+        (void) (stage_path(stage, DH_CLIENT_DIR, &clients, NULL) < 0); /* complete_package() reports that */
+        r = planted_scan(stage->copies, clients, &scan);
+        if (r < 0)
+                return r;
+        r = generate_in_stage(c, stage, reterr);
+        if (r < 0)
+                return r;
+
+        r = complete_package(stage, scan, &membership, &package, &why);
         if (r < 0)
                 return fail(reterr, r, "config_generator.sh succeeded, but its package cannot be completed: %s",
                             error_text(why, r));

@@ -7,6 +7,8 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
+#include "host/clients/client-keep.h"
+#include "host/clients/member-trust.h"
 #include "host/edit-config.h"
 #include "host/request.h"
 #include "host/script.h"
@@ -81,21 +83,40 @@ static int check_unpacked(const Call *c, const Stage *s, const char *package, ch
 
 static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
+        _cleanup_(membership_done) Membership membership = {};
+        _cleanup_(kept_clients_done) KeptClients kept = {};
         _cleanup_free_ char *package = call_package_path(c);
         int r;
 
         if (!package)
                 return -ENOMEM;
         r = package_inspect(package, &info, reterr); /* before any script sees it */
-        if (r >= 0)
-                r = run_packager(c, stage, "unpackage-server", call_string(c, "number"), reterr);
-        if (r >= 0)
-                r = run_packager(c, stage, "unpackage-client", NULL, reterr);
-        if (r >= 0)
-                r = check_unpacked(c, stage, package, reterr);
+        if (r < 0)
+                return r;
+        r = membership_parse(c->request, &membership, reterr);
+        if (r < 0)
+                return r;
+        r = clients_keep(stage, &membership, &kept, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_packager(c, stage, "unpackage-server", call_string(c, "number"), reterr);
+        if (r < 0)
+                return r;
+        r = run_packager(c, stage, "unpackage-client", NULL, reterr);
+        if (r < 0)
+                return r;
+        r = check_unpacked(c, stage, package, reterr);
+        if (r < 0)
+                return r;
+
+        r = clients_put_back(stage, &kept, reterr);
         if (r < 0)
                 return r;
         r = settings_adopt(c, stage, reterr);
+        if (r < 0)
+                return r;
+        r = member_trust_members(stage, &membership, reterr);
         if (r < 0)
                 return r;
         return edit_config(stage, json_object_get(c->request, "values"), reterr);

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Page, step 3: config_generator.sh makes a new package for all nodes of the job, in the order of the node numbers,
- * with the passwords and the CA that the cluster has. Nothing of any host is changed by it. */
+ * with the cluster's passwords, and trust in its members. Nothing of any host is changed by it. */
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
-#include "deephaven/authorities.h"
+#include "deephaven/tls/member-tls.h"
+#include "deephaven/tls/package-tls.h"
+#include "jobs/steps/nodes.h"
 #include "deephaven/package.h"
 
 static char *generated_path(const Work *w) {
@@ -58,39 +60,56 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
         return has_every_config(package, reterr);
 }
 
-/* The CA certificates in use now: those that the members' config.yaml trust. */
-static int present_authorities(Work *w, char **ret, char **reterr) {
-        _cleanup_free_ char *all = strdup("");
-        int r = on_hosts(w, is_member, describe_host, reterr);
-
-        if (r < 0)
-                return r;
-        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_free_ char *missing = NULL, *joined = NULL;
-
-                r = authorities_missing(all ?: "", h->facts.authorities ?: "", &missing, reterr);
-                if (r < 0)
-                        return r;
-                joined = all ? format("%s%s", all, missing) : NULL;
-                if (!joined)
-                        return -ENOMEM;
-                free(all);
-                all = TAKE_PTR(joined);
-        }
-        *ret = TAKE_PTR(all);
-        return *ret ? 0 : -ENOMEM;
-}
-
 static int generate_package(Work *w, char **reterr) {
         _cleanup_strv_ char **servers = all_nodes(w);
-        _cleanup_free_ char *authorities = NULL;
-        int r = present_authorities(w, &authorities, reterr);
+        _cleanup_json_ json_t *request = NULL;
+        int r;
 
-        return r < 0 ? r
-                     : host_change(work_this_host(w)->client, HOST_METHOD(Generate), w->job, step_generate.name,
-                                   json_pack("{so ss ss}", "servers", json_from_strv(servers), "cluster_id",
-                                             w->roster.cluster_id, "authorities", authorities),
-                                   w->config->step_timeout_usec, reterr);
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+        request = json_pack("{so ss}", "servers", json_from_strv(servers), "cluster_id", w->roster.cluster_id);
+        if (!request)
+                return -ENOMEM;
+        r = nodes_add_to_request(w, NODES_DURING_JOB, request);
+        if (r < 0)
+                return r;
+        return host_change(work_this_host(w)->client, HOST_METHOD(Generate), w->job, step_generate.name,
+                           TAKE_PTR(request), w->config->step_timeout_usec, reterr);
+}
+
+/* Warns where clients get a member's certificate in place of the CA that issued it. */
+static void note_if_pinned(Work *w, const Host *h, const Certificates *trusted) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        X509 *anchor;
+
+        if (host_leaves(h) || member_tls_parse(h->facts.tls, &tls, NULL) < 0)
+                return;
+        anchor = certificates_find_anchor(trusted, &tls.client.chain);
+        if (!anchor || X509_cmp(anchor, tls.client.chain.items[0]) != 0 ||
+            X509_NAME_cmp(X509_get_subject_name(anchor), X509_get_issuer_name(anchor)) == 0)
+                return;
+        work_event(w, EVENT_WARNING, LOG_NOTICE, h,
+                   "%s: The CA of its client port is not in its own files, so the package and the clients of new nodes "
+                   "trust its certificate itself. When you renew that certificate, add the CA to their cacert. With "
+                   "CAFile= in /etc/dhetcd/dhetcd.conf, jobs pass the CA on",
+                   h->address);
+}
+
+/* The worker trusts what the package's clients trust: the new nodes, and the members. */
+static int trust_package(Work *w, const char *path, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        int r;
+
+        r = package_tls_read_file(path, &tls, reterr);
+        if (r < 0)
+                return r;
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                note_if_pinned(w, h, &tls.servers);
+        r = work_trust(w, &tls.servers, reterr);
+        if (r <= 0)
+                return r;
+        return distribute_plan(w, reterr); /* whoever takes the job over must trust them as well */
 }
 
 static int generate_apply(void *world, char **reterr) {
@@ -116,10 +135,7 @@ static int generate_apply(void *world, char **reterr) {
                 return fail(reterr, r, "%s cannot be kept as %s: %s", from, to, strerror(-r));
         explicit_bzero(data, size);
 
-        r = work_trust(w, package->authorities, reterr);
-        if (r > 0) /* whoever takes the job over must trust the new CA as well */
-                r = distribute_plan(w, reterr);
-        return r < 0 ? r : 0;
+        return trust_package(w, to, reterr);
 }
 
 static void generate_foresee(void *world, StepForecast *f) {

@@ -11,6 +11,7 @@
 #include "jobs/steps/finish.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
+#include "jobs/steps/nodes.h"
 #include "jobs/steps/steps.h"
 #include "shared-settings.h"
 #include "deephaven/package.h"
@@ -42,11 +43,17 @@ static unsigned place_in_package(Work *w, const Host *node) {
 
 static int unpack_on_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
+        _cleanup_json_ json_t *request =
+                json_pack("{ss s{ss ss ss} so}", "number", number, "values", "name", h->name, "initial-cluster",
+                          cluster, "initial-cluster-state", "existing", "settings", json_deep_copy(w->shared_settings));
+        int r;
 
-        return host_change(h->client, HOST_METHOD(Unpack), w->job, step_unpack.name,
-                           json_pack("{ss s{ss ss ss} so}", "number", number, "values", "name", h->name,
-                                     "initial-cluster", cluster, "initial-cluster-state", "existing", "settings",
-                                     json_deep_copy(w->shared_settings)),
+        if (!request)
+                return -ENOMEM;
+        r = nodes_add_to_request(w, NODES_DURING_JOB, request);
+        if (r < 0)
+                return r;
+        return host_change(h->client, HOST_METHOD(Unpack), w->job, step_unpack.name, TAKE_PTR(request),
                            w->config->step_timeout_usec, reterr);
 }
 
@@ -79,15 +86,20 @@ static int check_new(Work *w, Host *h, char **reterr) {
 }
 
 static int prepare_host(Work *w, Host *h, char **reterr) {
-        int r = deliver(w, h, reterr);
+        int r;
 
-        if (r >= 0)
-                r = h->joins > 0 ? unpack_on_host(w, h, reterr) : finish_host(w, h, /* check= */ true, reterr);
-        if (r >= 0 && h->joins > 0)
-                r = prepare_data(w, h, reterr);
-        return r < 0 || h->joins == 0 ? r : check_new(w, h, reterr);
+        r = deliver(w, h, reterr);
+        if (r < 0)
+                return r;
+        if (h->joins == 0)
+                return finish_host(w, h, /* check= */ true, reterr);
+        r = unpack_on_host(w, h, reterr);
+        if (r < 0)
+                return r;
+        return prepare_data(w, h, reterr);
 }
 
+/* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
 static int unpack_apply(void *world, char **reterr) {
         Work *w = world;
         const Host *source = settings_source(w);
@@ -102,7 +114,9 @@ static int unpack_apply(void *world, char **reterr) {
 
         r = on_hosts(w, NULL, prepare_host, reterr);
         json_decref(TAKE_PTR(w->shared_settings));
-        return r;
+        if (r < 0)
+                return r;
+        return on_hosts(world, is_new, check_new, reterr);
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {

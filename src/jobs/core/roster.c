@@ -69,15 +69,19 @@ Host *roster_next(const Roster *roster, HostSet set, const Host *previous) {
         return NULL;
 }
 
-int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
-                  const char *client_url, uint64_t member_id, Host **ret) {
-        SshOptions ssh = {
+SshOptions work_ssh_options(const Work *w) {
+        return (SshOptions){
                 .user = w->config->ssh_user,
                 .identity_file = w->config->ssh_identity_file,
                 .known_hosts = w->config->ssh_known_hosts_file,
                 .port = w->config->ssh_port,
                 .connect_timeout = w->config->ssh_connect_timeout_sec,
         };
+}
+
+int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
+                  const char *client_url, uint64_t member_id, Host **ret) {
+        SshOptions ssh = work_ssh_options(w);
         Host *grown = reallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host)), *h;
         int r;
 

@@ -98,6 +98,8 @@ Host *roster_next(const Roster *roster, HostSet set, const Host *previous);
 #define FOREACH_HOST(h, w, set)                                                                                        \
         for (Host *h = roster_next(&(w)->roster, set, NULL); h; h = roster_next(&(w)->roster, set, h))
 
+SshOptions work_ssh_options(const Work *w); /* borrows from the configuration */
+
 /* Adds a host with its client; strings are copied. Pointers to other hosts are not valid afterwards. */
 int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
                   const char *client_url, uint64_t member_id, Host **ret) _must_check_;

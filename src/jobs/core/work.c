@@ -109,6 +109,7 @@ Work *work_free(Work *w) {
         roster_done(&w->roster);
         reporter_done(&w->reporter);
         etcd_client_free(w->etcd);
+        etcd_access_done(&w->access);
         txn_free(w->transaction);
         step_list_done(&w->steps);
         request_free((Request *) w->request);

@@ -45,6 +45,7 @@ struct Work {
         int installer_cancel_fd; /* the same for the vendor's installer, also after the point of no return */
 
         EtcdClient *etcd;
+        EtcdAccess access;
         uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */
 
         /* What the preflight and the backup have found. */

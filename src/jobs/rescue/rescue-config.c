@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* initial-cluster becomes this member alone, and for one start etcd is configured to forget the others. A restored
- * snapshot has forgotten them already. */
+ * snapshot has forgotten them already. This host's clients and its package no longer name them either. */
 
 #include "basic/error.h"
 #include "jobs/core/hosts.h"
+#include "jobs/steps/nodes.h"
 #include "jobs/steps/steps.h"
 #include "rescue.h"
 
@@ -16,10 +17,19 @@ static int rescue_config_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
+        _cleanup_json_ json_t *request = json_pack("{s{ss ss*}}", "values", "initial-cluster", cluster,
+                                                   "force-new-cluster", forces(w) ? "true" : NULL);
+        int r;
 
-        return host_change(own->client, HOST_METHOD(Configure), w->job, step_rescue_config.name,
-                           json_pack("{s{ss ss*}}", "values", "initial-cluster", cluster, "force-new-cluster",
-                                     forces(w) ? "true" : NULL),
+        if (!request)
+                return -ENOMEM;
+        r = describe_host(w, own, reterr);
+        if (r < 0)
+                return r;
+        r = nodes_add_survivor(w, own, request);
+        if (r < 0)
+                return r;
+        return host_change(own->client, HOST_METHOD(Configure), w->job, step_rescue_config.name, TAKE_PTR(request),
                            CALL_TIMEOUT, reterr);
 }
 

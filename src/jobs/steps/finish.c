@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Page, steps 6 and 7: every config.yaml lists all members, with the state "new"; the clients of every host know the
- * new nodes' endpoints and CA, and the host with the generator has the new package. All of it is for later starts and
- * for clients: a running etcd reads none of it. Every other byte stays. */
+/* Page, steps 6 and 7: every config.yaml lists all members, with the state "new"; the clients and the package of every
+ * host know the members' endpoints and certificates; CAs that dhetcd added and no member needs are dropped. All of it
+ * is for later starts and for clients: a running etcd reads none of it. Every other byte stays. */
 
 #include "basic/error.h"
 #include "finish.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
+#include "nodes.h"
 
 /* Also of one that is lost: it is a member. */
 static json_t *addresses_of_nodes(Work *w) {
@@ -20,33 +21,73 @@ static json_t *addresses_of_nodes(Work *w) {
         return list;
 }
 
-int finish_host(Work *w, Host *h, bool check, char **reterr) {
+/* On the host of a member that leaves, an endpoint on the loopback interface is that member. */
+static void add_loopback_names(json_t *request) {
+        static const char *const loopback[] = { "localhost", "127.0.0.1", "::1" };
+        json_t *names = json_object_get(json_array_get(json_object_get(request, "left"), 0), "names");
+
+        for (size_t i = 0; i < ELEMENTSOF(loopback); i++)
+                (void) json_array_append_new(names, json_string(loopback[i]));
+}
+
+static int make_request(Work *w, const Host *h, bool check, json_t **ret) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
-        _cleanup_json_ json_t *options = NULL;
+        _cleanup_json_ json_t *request = NULL;
+        int r;
+
+        if (job_traits(w->request->kind)->adds)
+                request = json_pack("{so sb sb ss*}", "clients", addresses_of_nodes(w), "check", (int) check, "renew",
+                                    (int) (h->joins > 0), "made", h->this_host ? step_generate.name : NULL);
+        else
+                request = json_pack("{ss}", "without", w->request->old);
+        if (!request || !cluster)
+                return -ENOMEM;
+        if (h->number > 0 && !host_leaves(h) &&
+            json_object_set_new(request, "values",
+                                json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new")) < 0)
+                return -ENOMEM;
+
+        r = nodes_add_to_request(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, request);
+        if (r < 0)
+                return r;
+        if (host_leaves(h))
+                add_loopback_names(request);
+        *ret = TAKE_PTR(request);
+        return 0;
+}
+
+int finish_request(Work *w, const Host *h, json_t **ret) {
+        return make_request(w, h, /* check= */ false, ret);
+}
+
+int finish_host(Work *w, Host *h, bool check, char **reterr) {
+        json_t *request;
+        int r;
 
         if (w->request->kind == JOB_REPAIR) /* it has no new members to announce */
                 return 0;
-        options = job_traits(w->request->kind)->adds
-                          ? json_pack("{so sb}", "clients", addresses_of_nodes(w), "check", (int) check)
-                          : json_pack("{ss}", "without", w->request->old);
-        if (!options || !cluster)
-                return -ENOMEM;
-        if (h->number > 0 && !host_leaves(h) &&
-            json_object_set_new(options, "values",
-                                json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new")) < 0)
-                return -ENOMEM;
-        if (h->this_host && job_traits(w->request->kind)->adds &&
-            json_object_set_new(options, "made", json_string(step_generate.name)) < 0)
-                return -ENOMEM;
+        r = make_request(w, h, check, &request);
+        if (r < 0)
+                return r;
         return host_change(h->client, HOST_METHOD(Configure), w->job, check ? step_unpack.name : step_finish.name,
-                           TAKE_PTR(options), CALL_TIMEOUT, reterr);
+                           request, CALL_TIMEOUT, reterr);
 }
 
 static int apply_to_host(Work *w, Host *h, char **reterr) {
         return finish_host(w, h, /* check= */ false, reterr);
 }
 
+/* A worker that recovers the job has no facts yet. */
+static bool lacks_certificates(const Work *w, const Host *h) {
+        return h->number > 0 && !host_leaves(h) && !h->facts.tls;
+}
+
 static int finish_apply(void *world, char **reterr) {
+        int r;
+
+        r = on_hosts(world, lacks_certificates, describe_host, reterr);
+        if (r < 0)
+                return r;
         return on_hosts(world, NULL, apply_to_host, reterr);
 }
 

@@ -11,6 +11,7 @@ import typing
 import urllib.parse
 
 from .client import Client
+from .cluster import PACKAGE
 from .errors import LabError
 from .host import Host
 
@@ -158,3 +159,11 @@ def check(lab: Lab, hosts: list[Host], complete: bool = False, top: str = CLIENT
         if time.monotonic() >= deadline:
             raise LabError("clients do not work:\n  " + "\n  ".join(found), hint=f"lab clients --name {lab.name}")
         time.sleep(0.5)
+
+
+def check_packages(lab: Lab, hosts: list[Host]) -> None:
+    """Unpacks the package that each host keeps; its clients must work with every member. Equal ones are tried once."""
+    at = "/run/dhlab-package"
+    for host in {host.path(PACKAGE).read_bytes(): host for host in hosts if host.path(PACKAGE).exists()}.values():
+        host.exec(["sh", "-ec", f"rm -rf {at}; mkdir {at}; tar -xzf {PACKAGE} -C {at}"])
+        check(lab, [host], complete=True, top=f"{at}/dh-etcd/client")

@@ -266,6 +266,10 @@ class Lab:
         """The oracle: the client folders of these hosts, or of all, work. See clients.check()."""
         clients.check(self, [self.host(h) for h in hosts] or self.hosts, **kwargs)
 
+    def check_packages(self, *hosts):
+        """The same of the package that each of these hosts keeps."""
+        clients.check_packages(self, [self.host(h) for h in hosts] or self.hosts)
+
     def wait_healthy(self, count, timeout=60):
         """Until `count` voters have started and answer, with one leader."""
         def healthy():

@@ -141,5 +141,6 @@ def check_left(lab, before):
         cluster = next(line for line in host.read(CONFIG).splitlines() if line.startswith("initial-cluster:"))
         need({h.name for h in lab.hosts if f"//{h.address}:" in cluster} == {h.name for h in stay}, f"{host.name} has {cluster}")
     lab.check_clients(*(h.name for h in stay), complete=True)
+    lab.check_packages(*(h.name for h in stay))
     unit = oracle.states(lab)[lab.old.name]["unit"]
     need(unit["ActiveState"] != "active" and unit["UnitFileState"] == "disabled", f"{lab.old.name}: dh-etcd is {unit}")

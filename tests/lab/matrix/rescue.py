@@ -160,7 +160,8 @@ class Rescue(daemon.AtWork):
         writer.check(expect_writes=0)
         self.check_keys(oracle.keys(lab), keys)
         check_restart(lab)
-        lab.check_clients()
+        lab.check_clients("dh1", complete=True)
+        lab.check_packages("dh1")
         oracle.check_nothing_left(lab, lab.hosts[:1])
 
     def check_keys(self, found, keys):
@@ -225,11 +226,11 @@ def unchanged(lab, before):
 
 
 def check_config(lab, before, now):
-    """Of all files only config.yaml is another, and of it one line. A job that is stuck since its promotion may not have
-    added the node there yet."""
-    changed = fingerprint.changed(before, now)
-    need((len(changed) == 1 or (lab.stuck and not changed)) and all(path.endswith("/config.yaml") for path in changed),
-         f"changed are {changed}")
+    """Only config.yaml, the clients' endpoints and the package are changed. A job that is stuck since its promotion may not
+    have added the node there yet."""
+    changed = {path.rsplit("/", 1)[1] for path in fingerprint.changed(before, now)}
+    wanted = {"config.yaml", "endpoints", "dh_etcd_config.tgz"}
+    need(changed == wanted or lab.stuck and changed <= wanted, f"changed are {changed}")
     text = lab.read("dh1", CONFIG)
     need(f"initial-cluster: etcd-1=https://{lab.host('dh1').address}:2380\n" in text and "force-new-cluster" not in text,
          "config.yaml does not list this member alone, or has force-new-cluster still")

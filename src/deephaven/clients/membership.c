@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "membership.h"
+
+#include <netdb.h>
+
+#include "basic/error.h"
+#include "endpoints.h"
+
+#define NODES_MAX 128U
+#define CLIENT_PORT 2379
+
+void membership_done(Membership *m) {
+        for (size_t i = 0; i < m->n_nodes; i++) {
+                free(m->nodes[i].url);
+                member_tls_done(&m->nodes[i].tls);
+        }
+        free(m->nodes);
+        certificates_done(&m->authorities);
+        json_decref(m->resolved);
+}
+
+/* A node is an object, or from dhetcd 1.0 an address. */
+static int add_node(Membership *m, const json_t *node, bool left, char **reterr) {
+        const char *address = json_string_value(node) ?: json_get_string(node, "address");
+        const char *url = json_get_string(node, "url");
+        Node *n;
+        int r;
+
+        if (m->n_nodes == NODES_MAX)
+                return fail(reterr, -E2BIG, "The request names more than %u nodes", NODES_MAX);
+        if (!address)
+                return fail(reterr, -EINVAL, "A node of the request has no address");
+
+        n = m->nodes + m->n_nodes++;
+        *n = (Node){
+                .address = address,
+                .names = json_object_get(node, "names"),
+                .joins = json_is_true(json_object_get(node, "joins")) || (json_is_string(node) && !left),
+                .left = left,
+        };
+        if (url) {
+                r = url_from_endpoint(url, &n->url);
+                if (r < 0)
+                        return fail(reterr, r, "'%s' is not a valid client URL", SHORT(url));
+        } else {
+                n->url = address_url(address, CLIENT_PORT);
+                if (!n->url)
+                        return -ENOMEM;
+        }
+        return member_tls_parse(json_object_get(node, "tls"), &n->tls, reterr);
+}
+
+static int add_nodes(Membership *m, const json_t *nodes, bool left, char **reterr) {
+        for (size_t i = 0; i < json_array_size(nodes); i++) {
+                int r = add_node(m, json_array_get(nodes, i), left, reterr);
+
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int membership_parse(const json_t *request, Membership *ret, char **reterr) {
+        const json_t *members = json_object_get(request, "members"), *without = json_object_get(request, "without");
+        int r;
+
+        ret->nodes = calloc(NODES_MAX, sizeof(Node));
+        ret->resolved = json_object();
+        if (!ret->nodes || !ret->resolved)
+                return -ENOMEM;
+
+        if (members) {
+                ret->certificates_known = json_is_true(json_object_get(request, "certificates_known"));
+                r = add_nodes(ret, members, /* left= */ false, reterr);
+                if (r < 0)
+                        return r;
+                return add_nodes(ret, json_object_get(request, "left"), /* left= */ true, reterr);
+        }
+
+        r = certificates_parse(json_get_string(request, "authorities"), &ret->authorities, reterr);
+        if (r < 0)
+                return r;
+        r = add_nodes(ret, json_object_get(request, "clients"), /* left= */ false, reterr);
+        if (r < 0)
+                return r;
+        return without ? add_node(ret, without, /* left= */ true, reterr) : 0;
+}
+
+/* ---- endpoints ---- */
+
+static bool resolve_one(const char *name, int flags, char ret[static ADDRESS_MAX]) {
+        struct addrinfo *found;
+        bool one = true;
+
+        if (getaddrinfo(name, NULL, &(struct addrinfo){ .ai_flags = flags, .ai_socktype = SOCK_STREAM }, &found) != 0)
+                return false;
+        for (const struct addrinfo *i = found; i && one; i = i->ai_next) {
+                char address[ADDRESS_MAX];
+
+                one = getnameinfo(i->ai_addr, i->ai_addrlen, address, sizeof(address), NULL, 0, NI_NUMERICHOST) == 0 &&
+                      (i == found || streq(address, ret));
+                if (one)
+                        strcpy(ret, address);
+        }
+        freeaddrinfo(found);
+        return one;
+}
+
+bool name_has_one_address(const char *name, char ret[static ADDRESS_MAX]) {
+        return resolve_one(name, 0, ret);
+}
+
+static bool is_address(const char *host) {
+        char address[ADDRESS_MAX];
+
+        return resolve_one(host, AI_NUMERICHOST, address);
+}
+
+/* "dh2" is "DH2.example.com", but "dh2.example.org" is not. */
+static bool is_same_host(const char *a, const char *b) {
+        size_t label = strcspn(a, ".");
+
+        if (strcasecmp(a, b) == 0)
+                return true;
+        if ((strchr(a, '.') && strchr(b, '.')) || is_address(a) || is_address(b))
+                return false;
+        return label == strcspn(b, ".") && strncasecmp(a, b, label) == 0;
+}
+
+static bool names_node(const Membership *m, const char *url, const Node *node) {
+        char host[HOST_MAX], address[ADDRESS_MAX];
+        uint16_t port;
+
+        if (host_from_url(url, host, &port) < 0)
+                return false;
+        for (size_t i = 0; i < json_array_size(node->names); i++)
+                if (is_same_host(host, json_string_value(json_array_get(node->names, i)) ?: ""))
+                        return true;
+        if (!json_object_get(m->resolved, host))
+                (void) json_object_set_new(m->resolved, host,
+                                           json_string(name_has_one_address(host, address) ? address : ""));
+        return streq(host, node->address) || streq(json_get_string(m->resolved, host), node->address);
+}
+
+static const Node *find_node(const Membership *m, const char *url, bool left) {
+        for (size_t i = 0; i < m->n_nodes; i++)
+                if (m->nodes[i].left == left && names_node(m, url, m->nodes + i))
+                        return m->nodes + i;
+        return NULL;
+}
+
+static bool lists_node(const Membership *m, char *const *urls, const Node *node) {
+        STRV_FOREACH (url, urls)
+                if (names_node(m, *url, node))
+                        return true;
+        return false;
+}
+
+int membership_is_listed(const Membership *m, const char *endpoints) {
+        _cleanup_strv_ char **urls = NULL;
+        int r;
+
+        r = endpoints_split(endpoints, &urls);
+        if (r < 0)
+                return r;
+        for (size_t i = 0; i < m->n_nodes; i++)
+                if (!m->nodes[i].joins && lists_node(m, urls, m->nodes + i))
+                        return 1;
+        return 0;
+}
+
+typedef struct Removal {
+        const Membership *membership;
+        bool renew;
+} Removal;
+
+/* A name that a remaining member has too, a load balancer's for one, stays. */
+static bool is_gone(const char *url, const void *userdata) {
+        const Removal *removal = userdata;
+        char address[ADDRESS_MAX];
+        uint16_t port;
+
+        if (find_node(removal->membership, url, /* left= */ false))
+                return false;
+        if (find_node(removal->membership, url, /* left= */ true))
+                return true;
+        return removal->renew && address_from_url(url, address, &port) >= 0 && address_check(address) >= 0 &&
+               port == CLIENT_PORT;
+}
+
+int membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator, char **ret) {
+        _cleanup_free_ char *edited = strdup(text);
+        _cleanup_strv_ char **urls = NULL;
+        bool any_member = false, any_stays = false, any_unknown = false;
+        Removal removal = { m, renew };
+        int r;
+
+        if (!edited)
+                return -ENOMEM;
+        r = endpoints_split(text, &urls);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < m->n_nodes; i++)
+                any_member = any_member || !m->nodes[i].left;
+        removal.renew = renew && any_member;
+        STRV_FOREACH (url, urls) {
+                if (is_gone(*url, &removal))
+                        continue;
+                any_stays = true;
+                any_unknown = any_unknown || !find_node(m, *url, /* left= */ false);
+        }
+
+        for (size_t i = 0; i < m->n_nodes; i++) {
+                const Node *node = m->nodes + i;
+
+                /* An entry that names no known node may be any old member. */
+                if (node->left || !(node->joins || !any_stays || (renew && !any_unknown)) || lists_node(m, urls, node))
+                        continue;
+                r = endpoints_append(&edited, node->url, separator);
+                if (r < 0)
+                        return r;
+        }
+        if (any_stays || any_member) {
+                r = endpoints_remove(edited, is_gone, &removal);
+                if (r < 0)
+                        return r;
+        }
+
+        *ret = TAKE_PTR(edited);
+        return 0;
+}
+
+/* ---- trust ---- */
+
+static int add_port(TrustEdit *e, const PortTls *port) {
+        int r;
+
+        r = trust_edit_add_chain(e, &port->chain);
+        if (r < 0)
+                return r;
+        return certificates_add_all(&e->offers, &port->anchor);
+}
+
+int membership_trust_edit(const Membership *m, unsigned roles, TrustEdit *e) {
+        int r;
+
+        /* Hosts outside the job have client certificates too, so nobody knows that a users' CA is not needed. */
+        e->drop = m->certificates_known && !(roles & TRUST_USERS);
+
+        for (size_t i = 0; i < m->n_nodes; i++) {
+                const MemberTls *tls = &m->nodes[i].tls;
+
+                if (m->nodes[i].left)
+                        continue;
+                if (roles & TRUST_SERVERS) {
+                        r = add_port(e, &tls->client);
+                        if (r < 0)
+                                return r;
+                }
+                if (roles & TRUST_PEERS) {
+                        r = add_port(e, &tls->peer);
+                        if (r < 0)
+                                return r;
+                }
+                if (roles & TRUST_USERS) {
+                        r = certificates_add_all(&e->add, &tls->client.trust);
+                        if (r < 0)
+                                return r;
+                }
+        }
+        return certificates_add_all(&e->add, &m->authorities);
+}

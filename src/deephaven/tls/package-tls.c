@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "package-tls.h"
+
+#include <limits.h>
+
+#include "basic/error.h"
+#include "deephaven/package-check.h"
+#include "deephaven/yaml/config-yaml.h"
+
+#define CLIENT_PREFIX PACKAGE_TOP "/client/"
+#define LINKS_MAX 8U
+#define NODES_MAX 64U
+
+void package_tls_done(PackageTls *t) {
+        for (size_t i = 0; i < t->n_nodes; i++) {
+                certificates_done(&t->nodes[i].client);
+                certificates_done(&t->nodes[i].peer);
+        }
+        free(t->nodes);
+        free(t->roles);
+        certificates_done(&t->servers);
+        certificates_done(&t->peers);
+        certificates_done(&t->users);
+}
+
+const PackageNode *package_tls_find(const PackageTls *t, const char *address) {
+        for (size_t i = 0; i < t->n_nodes; i++)
+                if (streq(t->nodes[i].address, address))
+                        return t->nodes + i;
+        return NULL;
+}
+
+static const char *last_component(const char *path) {
+        const char *slash = strrchr(path, '/');
+
+        return slash ? slash + 1 : path;
+}
+
+const char *package_client_file(const PackageEntry *e) {
+        return strncmp(e->path, CLIENT_PREFIX, strlen(CLIENT_PREFIX)) == 0 ? last_component(e->path) : NULL;
+}
+
+/* package_check_entry() has made sure that ".." only leads a target, and stays inside the package. */
+static PackageEntry *link_target(const PackageArchive *p, const PackageEntry *link) {
+        const char *target = archive_entry_symlink(link->metadata);
+        char path[PATH_MAX];
+        size_t n = (size_t) (last_component(link->path) - link->path);
+
+        if (!target || n + strlen(target) >= sizeof(path))
+                return NULL;
+        for (;;) {
+                if (strncmp(target, "./", 2) == 0)
+                        target += 2;
+                else if (strncmp(target, "../", 3) == 0 && n > 0) {
+                        target += 3;
+                        for (n--; n > 0 && link->path[n - 1] != '/';)
+                                n--;
+                } else
+                        break;
+        }
+        strcpy(mempcpy(path, link->path, n), target);
+
+        for (size_t i = 0; i < p->n; i++)
+                if (streq(p->entries[i].path, path))
+                        return p->entries + i;
+        return NULL;
+}
+
+PackageEntry *package_entry_follow(const PackageArchive *p, const PackageEntry *e) {
+        for (unsigned i = 0; e && i < LINKS_MAX; i++) {
+                if (package_entry_is_file(e))
+                        return p->entries + (e - p->entries);
+                e = link_target(p, e);
+        }
+        return NULL;
+}
+
+static bool is_text(const PackageEntry *e) {
+        return e && package_entry_is_file(e) && e->size <= PEM_SIZE_MAX && strlen(e->data) == e->size;
+}
+
+static size_t common_directories(const char *a, const char *b) {
+        size_t count = 0;
+
+        for (; *a && *a == *b; a++, b++)
+                count += *a == '/';
+        return count;
+}
+
+/* Returns the one file with the name of `path` that is nearest to the config.yaml that names it, or NULL. */
+static PackageEntry *locate(const PackageArchive *p, const PackageEntry *config, const char *path) {
+        const PackageEntry *best = NULL;
+        PackageEntry *file;
+        size_t nearest = 0;
+
+        for (size_t i = 0; path && i < p->n; i++) {
+                const PackageEntry *e = p->entries + i;
+                size_t near = common_directories(e->path, config->path);
+
+                if (package_client_file(e) || !streq(last_component(e->path), last_component(path)) || near < nearest)
+                        continue;
+                best = near > nearest ? e : NULL;
+                nearest = near;
+        }
+        file = package_entry_follow(p, best);
+        return is_text(file) ? file : NULL;
+}
+
+static int read_chain(const PackageEntry *e, Certificates *ret, char **reterr) {
+        int r;
+
+        if (!e)
+                return 0;
+        r = certificates_parse(e->data, ret, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "entry '%s'", e->path);
+        return 0;
+}
+
+/* Gives the role to the file that config.yaml names, or adds it to *missing. */
+static void assign_role(const PackageArchive *p, const PackageEntry *config, const char *path, TrustRole role,
+                        PackageTls *t, unsigned *missing) {
+        const PackageEntry *e = locate(p, config, path);
+
+        if (e)
+                t->roles[e - p->entries] |= role;
+        else if (path)
+                *missing |= role;
+}
+
+static int read_node(const PackageArchive *p, size_t index, PackageTls *t, unsigned *missing, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+        const PackageEntry *config = p->entries + index;
+        PackageNode *node;
+        uint16_t port;
+        int r;
+
+        if (t->n_nodes == NODES_MAX)
+                return fail(reterr, -E2BIG, "it has more than %u files named config.yaml", NODES_MAX);
+        r = config_yaml_parse(config->data, config->size, &c, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "entry '%s'", config->path);
+
+        assign_role(p, config, c->peer.trusted_ca_file, TRUST_PEERS, t, missing);
+        assign_role(p, config, c->client.trusted_ca_file, TRUST_USERS, t, missing);
+
+        node = t->nodes + t->n_nodes++;
+        *node = (PackageNode){
+                .config = index,
+                .has_peer_certificate = c->peer.cert_file,
+        };
+        if (address_from_url(c->initial_advertise_peer_urls ?: "", node->address, &port) < 0)
+                node->address[0] = '\0';
+        r = read_chain(locate(p, config, c->client.cert_file), &node->client, reterr);
+        if (r < 0)
+                return r;
+        return read_chain(locate(p, config, c->peer.cert_file), &node->peer, reterr);
+}
+
+static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, char **reterr) {
+        int r;
+
+        if (roles & TRUST_SERVERS) {
+                r = certificates_parse(e->data, &t->servers, reterr);
+                if (r < 0)
+                        return r;
+        }
+        if (roles & TRUST_PEERS) {
+                r = trust_parse_unmarked(e->data, &t->peers, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return roles & TRUST_USERS ? trust_parse_unmarked(e->data, &t->users, reterr) : 0;
+}
+
+int package_tls_read(const PackageArchive *p, PackageTls *ret, char **reterr) {
+        unsigned missing = TRUST_SERVERS;
+        size_t previous = p->n;
+        int r;
+
+        ret->roles = calloc(p->n + 1, sizeof(unsigned));
+        ret->nodes = calloc(NODES_MAX, sizeof(PackageNode));
+        if (!ret->roles || !ret->nodes)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < p->n; i++) {
+                const PackageEntry *e = p->entries + i;
+
+                if (package_entry_is_file(e) && streq(last_component(e->path), "config.yaml")) {
+                        r = read_node(p, i, ret, &missing, reterr);
+                        if (r < 0)
+                                return r;
+                } else if (is_cacert_name(package_client_file(e)) && is_text(package_entry_follow(p, e))) {
+                        ret->roles[package_entry_follow(p, e) - p->entries] |= TRUST_SERVERS;
+                        missing &= ~(unsigned) TRUST_SERVERS;
+                }
+        }
+
+        for (size_t i = 0; i < p->n; i++) {
+                const PackageEntry *e = p->entries + i;
+                unsigned roles = missing & (package_client_file(e) ? TRUST_SERVERS : TRUST_PEERS | TRUST_USERS);
+
+                /* The packager renames files, so the content has to tell. */
+                if (roles != 0 && is_text(e) && trust_is_bundle(e->data))
+                        ret->roles[i] |= roles;
+                if (ret->roles[i] == 0)
+                        continue;
+
+                /* Parsing is slow, and most of these files are copies of one. */
+                if (previous < p->n && ret->roles[previous] == ret->roles[i] &&
+                    streq(p->entries[previous].data, e->data))
+                        continue;
+                previous = i;
+                r = read_trusted(e, ret->roles[i], ret, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "entry '%s'", e->path);
+        }
+        return 0;
+}
+
+int package_tls_read_file(const char *path, PackageTls *ret, char **reterr) {
+        _cleanup_(package_archive_freep) PackageArchive *p = NULL;
+        int r;
+
+        r = package_archive_read_file(path, &p, reterr);
+        if (r < 0)
+                return r;
+        r = package_tls_read(p, ret, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", path);
+        return 0;
+}

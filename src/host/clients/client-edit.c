@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "client-edit.h"
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "bus/names.h"
+#include "client-folder.h"
+#include "deephaven/clients/endpoints.h"
+#include "deephaven/clients/package-update.h"
+#include "deephaven/package.h"
+#include "host/edit-config.h"
+#include "member-trust.h"
+
+typedef struct Update {
+        Membership membership;
+        PackageArchive *delivered; /* NULL: the job has none */
+        PackageTls tls;            /* of that package */
+        TrustEdit trust;           /* for a cacert */
+        char *separator;
+        bool renew, check;
+} Update;
+
+static void update_done(Update *u) {
+        membership_done(&u->membership);
+        package_archive_free(u->delivered);
+        package_tls_done(&u->tls);
+        trust_edit_done(&u->trust);
+        free(u->separator);
+}
+
+/* A new node's certificate is in the package before the node has it. Where it is not found, all that the package's
+ * clients trust is trusted. */
+static int trust_from_package(Update *u) {
+        bool known = !u->renew || u->membership.certificates_known;
+        int r;
+
+        for (size_t i = 0; i < u->membership.n_nodes; i++) {
+                const Node *node = u->membership.nodes + i;
+                const PackageNode *packed = package_tls_find(&u->tls, node->address);
+
+                if (!node->joins || node->tls.client.chain.n > 0)
+                        continue;
+                if (!packed || packed->client.n == 0) {
+                        known = false;
+                        continue;
+                }
+                r = trust_edit_add_chain(&u->trust, &packed->client);
+                if (r < 0)
+                        return r;
+        }
+        return certificates_add_all(known ? &u->trust.offers : &u->trust.add, &u->tls.servers);
+}
+
+static int update_prepare(const Call *c, const json_t *request, Update *u, char **reterr) {
+        _cleanup_free_ char *path = NULL;
+        int r;
+
+        u->renew = json_is_true(json_object_get(request, "renew"));
+        u->check = json_is_true(json_object_get(request, "check"));
+        r = membership_parse(request, &u->membership, reterr);
+        if (r < 0)
+                return r;
+        r = membership_trust_edit(&u->membership, TRUST_SERVERS, &u->trust);
+        if (r < 0)
+                return r;
+
+        if (json_object_get(request, "clients")) {
+                path = call_package_path(c);
+                if (!path)
+                        return -ENOMEM;
+                r = package_archive_read_file(path, &u->delivered, reterr);
+                if (r < 0)
+                        return r;
+                r = package_tls_read(u->delivered, &u->tls, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "%s", path);
+                r = trust_from_package(u);
+                if (r < 0)
+                        return r;
+        }
+
+        u->separator = package_separator(u->delivered);
+        return u->separator ? 0 : -ENOMEM;
+}
+
+/* ---- one folder ---- */
+
+/* A folder is left alone if it has no endpoint, or if it is provably another cluster's: it lists no member, and its
+ * cacert verifies none. Returns 1 for a folder of this cluster. */
+static int is_of_cluster(const Membership *m, const ClientFolder *f) {
+        _cleanup_certificates_ Certificates trusted = {};
+        _cleanup_strv_ char **urls = NULL;
+        bool any_known = false;
+        int r;
+
+        if (!f->endpoints.text)
+                return 0;
+        r = endpoints_split(f->endpoints.text, &urls);
+        if (r < 0)
+                return r;
+        if (!urls)
+                return 0;
+        r = membership_is_listed(m, f->endpoints.text);
+        if (r != 0)
+                return r;
+
+        for (size_t i = 0; i < f->n_cacerts; i++)
+                (void) (certificates_parse(f->cacerts[i].text, &trusted, NULL) < 0); /* then what was read so far */
+        for (size_t i = 0; i < m->n_nodes; i++) {
+                if (certificates_find_anchor(&trusted, &m->nodes[i].tls.client.chain))
+                        return 1;
+                any_known = any_known || m->nodes[i].tls.client.chain.n > 0;
+        }
+        return !any_known || trusted.n == 0;
+}
+
+/* The future content of a folder's files; NULL where a file stays as it is. */
+typedef struct FolderEdit {
+        char *endpoints;
+        char *cacerts[CLIENT_CACERTS_MAX];
+        TrustChanges changes[CLIENT_CACERTS_MAX];
+} FolderEdit;
+
+static void folder_edit_done(FolderEdit *e) {
+        free(e->endpoints);
+        for (size_t i = 0; i < CLIENT_CACERTS_MAX; i++)
+                free(e->cacerts[i]);
+}
+
+static int edit_folder(const Update *u, const ClientFolder *f, FolderEdit *ret) {
+        int r;
+
+        r = is_of_cluster(&u->membership, f);
+        if (r <= 0)
+                return r;
+        r = membership_edit_endpoints(&u->membership, f->endpoints.text, u->renew, u->separator, &ret->endpoints);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < f->n_cacerts; i++) {
+                if (!f->cacerts[i].text)
+                        continue;
+                r = trust_edit_apply(&u->trust, f->cacerts[i].text, ret->cacerts + i, ret->changes + i, NULL);
+                if (r == -ENOMEM) /* a file that does not parse was broken before, and stays as it is */
+                        return r;
+        }
+        return 0;
+}
+
+static int write_edited(const Call *c, const Update *u, const ClientFile *f, const char *text, char **reterr) {
+        if (!text || streq(text, f->text))
+                return 0;
+        if (f->copy)
+                return client_file_write(f, text, reterr);
+        if (u->check)
+                return fail(reterr, -EXDEV,
+                            "%s, so its client would not get to know the new node. Put a copy of the file in the "
+                            "link's place",
+                            f->why ?: f->path);
+        call_event(c, EVENT_WARNING, LOG_WARNING, "A client is left as it is: %s", f->why ?: f->path);
+        return 0;
+}
+
+static int update_folder(const Call *c, const Update *u, const ClientFolder *f, char **reterr) {
+        _cleanup_(folder_edit_done) FolderEdit edit = {};
+        int r;
+
+        r = edit_folder(u, f, &edit);
+        if (r < 0)
+                return r;
+        for (size_t i = 0; i < f->n_cacerts; i++) {
+                if (!f->cacerts[i].copy && edit.changes[i].added == 0)
+                        continue;
+                r = write_edited(c, u, f->cacerts + i, edit.cacerts[i], reterr);
+                if (r < 0)
+                        return r;
+        }
+        return write_edited(c, u, &f->endpoints, edit.endpoints, reterr);
+}
+
+/* ---- the authority ---- */
+
+static int check_authority(const ClientFolders *folders, const Membership *m, const PackageTls *package,
+                           char **reterr) {
+        for (size_t i = 0; i < folders->n; i++) {
+                const ClientFile *authority = &folders->items[i].authority;
+                const char *invalid = NULL;
+                bool works = false;
+
+                for (size_t k = 0; authority->text && k < m->n_nodes; k++) {
+                        const Node *node = m->nodes + k;
+                        const PackageNode *packed = package_tls_find(package, node->address);
+
+                        if (!node->joins)
+                                works = works || chain_has_authority(&node->tls.client.chain, authority->text);
+                        else if (packed && packed->client.n > 0 &&
+                                 !chain_has_authority(&packed->client, authority->text))
+                                invalid = node->address;
+                }
+                if (works && invalid)
+                        return fail(reterr, -EKEYREJECTED,
+                                    "the certificate that config_generator.sh has made for %s is not valid for the "
+                                    "name in %s, so that client could not use the new member. Make "
+                                    "config_generator.sh put that name into the servers' certificates",
+                                    invalid, authority->path);
+        }
+        return 0;
+}
+
+int clients_check_authority(const Stage *s, const Membership *m, const PackageTls *package, char **reterr) {
+        _cleanup_(client_folders_done) ClientFolders folders = {};
+        int r;
+
+        r = client_folders_read(s, &folders, reterr);
+        if (r < 0)
+                return r;
+        return check_authority(&folders, m, package, reterr);
+}
+
+/* ---- the package ---- */
+
+static int replace_package(const Call *c, Update *u, const char *own, char **reterr) {
+        _cleanup_free_ char *delivered = call_package_path(c), *data = NULL, *present = NULL;
+        size_t size, present_size = 0;
+        int r;
+
+        if (!delivered)
+                return -ENOMEM;
+        r = package_update(u->delivered, &u->membership, reterr);
+        if (r < 0)
+                return r;
+        if (r > 0)
+                return package_store(own, u->delivered, reterr);
+
+        r = read_file(delivered, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be read: %s", delivered, strerror(-r));
+        r = read_file(own, PACKAGE_SIZE_MAX, /* follow= */ false, &present, &present_size);
+        if (r < 0 || present_size != size || memcmp(present, data, size) != 0)
+                r = replace_file_durable(own, data, size);
+        explicit_bzero(data, size);
+        if (present)
+                explicit_bzero(present, present_size);
+        if (r < 0)
+                return fail(reterr, r, "it cannot be replaced: %s", strerror(-r));
+        return 0;
+}
+
+static int edit_package(const Update *u, const char *own, char **reterr) {
+        _cleanup_(package_archive_freep) PackageArchive *p = NULL;
+        int r;
+
+        r = package_archive_read_file(own, &p, reterr);
+        if (r < 0)
+                return r;
+        r = package_update(p, &u->membership, reterr);
+        if (r <= 0)
+                return r;
+        return package_store(own, p, reterr);
+}
+
+/* A host without a package gets none. A removal or a rescue does not fail for a package that was broken before. */
+static int update_package(const Call *c, const Stage *s, Update *u, char **reterr) {
+        _cleanup_free_ char *own = NULL;
+        int r;
+
+        r = stage_path_below(s, DH_SYSCONFIG_DIR, DH_PACKAGE, &own, NULL);
+        if (r == -ENOENT)
+                return 0;
+        if (r >= 0) {
+                free(TAKE_PTR(own));
+                r = stage_path_of_account(s, DH_PACKAGE, &own, NULL);
+        }
+        if (r >= 0 && u->delivered) {
+                r = replace_package(c, u, own, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "%s", DH_PACKAGE);
+                return 0;
+        }
+        if (r >= 0)
+                r = edit_package(u, own, NULL);
+        if (r == -ENOMEM || r == -ENOSPC || r == -EIO)
+                return fail(reterr, r, "%s cannot be rewritten: %s", DH_PACKAGE, strerror(-r));
+        if (r < 0 && !u->check)
+                call_event(c, EVENT_WARNING, LOG_WARNING,
+                           "%s still names the former members: it is not a valid package, or a link to somebody "
+                           "else's file. Copy another host's package over it",
+                           DH_PACKAGE);
+        return 0;
+}
+
+/* ---- all of it ---- */
+
+int clients_update(const Call *c, const Stage *s, char **reterr) {
+        _cleanup_(client_folders_done) ClientFolders folders = {};
+        _cleanup_(update_done) Update u = {};
+        int r;
+
+        r = update_prepare(c, c->request, &u, reterr);
+        if (r < 0)
+                return r;
+        r = client_folders_read(s, &folders, reterr);
+        if (r < 0)
+                return r;
+        if (u.check) {
+                r = check_authority(&folders, &u.membership, &u.tls, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        for (size_t i = 0; i < folders.n; i++) {
+                r = update_folder(c, &u, folders.items + i, reterr);
+                if (r < 0)
+                        return r;
+        }
+        r = update_package(c, s, &u, reterr);
+        if (r < 0)
+                return r;
+        return member_trust_drop(c, s, &u.membership, reterr);
+}
+
+/* json_string() refuses a text that is not UTF-8. */
+static int set_text(json_t *object, const char *key, const char *text) {
+        json_t *value = text ? json_string(text) : NULL;
+
+        return value && json_object_set_new(object, key, value) < 0 ? -ENOMEM : 0;
+}
+
+int clients_preview(const Call *c, const json_t *request, json_t **ret, char **reterr) {
+        _cleanup_(client_folders_done) ClientFolders folders = {};
+        _cleanup_json_ json_t *all = json_object();
+        _cleanup_(update_done) Update u = {};
+        int r;
+
+        if (!all)
+                return -ENOMEM;
+        r = update_prepare(c, request, &u, reterr);
+        if (r < 0)
+                return r;
+        r = client_folders_read(/* s= */ NULL, &folders, reterr);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < folders.n; i++) {
+                _cleanup_(folder_edit_done) FolderEdit edit = {};
+                _cleanup_json_ json_t *files = json_object();
+                const ClientFolder *f = folders.items + i;
+
+                r = edit_folder(&u, f, &edit);
+                if (r < 0)
+                        return r;
+                if (!files || set_text(files, "endpoints", edit.endpoints ?: f->endpoints.text) < 0 ||
+                    set_text(files, "cacert", edit.cacerts[0] ?: f->cacerts[0].text) < 0)
+                        return -ENOMEM;
+                (void) json_object_set(all, f->name, files); /* fails for a name that is not UTF-8 */
+        }
+
+        *ret = TAKE_PTR(all);
+        return 0;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Tells a host who is in the cluster, in the form of deephaven/clients/membership.h. These functions only read the
+ * roster, so they may be called from on_hosts() as long as no other thread refreshes a host's facts. */
+
+#include "jobs/core/work.h"
+
+typedef enum NodesMoment {
+        NODES_DURING_JOB, /* a member that leaves still counts, and the new nodes have no certificates yet */
+        NODES_REHEARSAL,  /* as after the job, but the new nodes have no certificates yet */
+        NODES_AFTER_JOB,
+} NodesMoment;
+
+/* Sets "members", "left" and "certificates_known" of a request, by the roster and the hosts' facts. */
+int nodes_add_to_request(const Work *w, NodesMoment moment, json_t *request) _must_check_;
+
+/* The same for a rescue: `own` stays, and the other members of its initial-cluster have left. */
+int nodes_add_survivor(const Work *w, const Host *own, json_t *request) _must_check_;

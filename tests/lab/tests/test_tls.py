@@ -1,0 +1,241 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Two kinds of trust, and the site's own client files: every shape of TLS works without a setting."""
+
+import json
+import random
+import re
+import unittest
+
+from support import CONF, LAB, REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
+from dhlab import clients, run, switches
+
+SYSCONFIG = "/etc/sysconfig/deephaven/etcd"
+CLIENTS = f"{SYSCONFIG}/client"
+SSL = "/etc/etcd/dh/latest/ssl"
+
+
+def certificates(text):
+    return set(re.findall(r"(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", text))
+
+
+class OwnLabCase(LabCase):
+    """Each test makes its own lab."""
+
+    independent = True
+    seconds = 60
+
+    @classmethod
+    def setUpClass(cls):
+        pass
+
+    @classmethod
+    def tearDownClass(cls):
+        pass
+
+    def run(self, result=None):
+        return unittest.TestCase.run(self, result)
+
+    def up(self, hosts, count, **chosen):
+        type(self).lab_options = {"hosts": hosts, "members": count, "keys": 30, "switches": chosen}
+        self.new_lab()
+        self.addCleanup(self.lab.down)
+
+    def sh(self, host, script):
+        return self.lab.exec(host, ["sh", "-ec", script]).stdout
+
+    def job_succeeds(self, *argv, host="dh1"):
+        done = self.dhetcd(*argv, host=host)
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def assert_all_work(self, *hosts):
+        """The clients of these hosts, and those of the package that each has, work with exactly the members."""
+        self.lab.check_clients(*hosts, complete=True)
+        self.lab.check_packages(*hosts)
+
+    def trusted(self, host, path):
+        return certificates(self.lab.read(host, path))
+
+
+class Shapes(OwnLabCase):
+    """A node is added by a generator that keeps its keys, another by one that makes new ones, and that one leaves."""
+
+    def check(self, tls, restarts=(False, True), **more):
+        self.up(3, 1, tls=tls, ca="same", **more)
+        cacert = f"{CLIENTS}/schema/cacert"
+        files = [cacert] if tls == "auto-tls" else [cacert, f"{SSL}/ca.crt"]
+        for node, keys, restarted in zip((2, 3), ("same", "new"), restarts):
+            self.lab.set_switch("dh1", ca=keys)
+            started, before = self.etcd_started("dh1"), [self.lab.read("dh1", path) for path in files]
+            self.add(address(node))
+            self.assertEqual(self.etcd_started("dh1") != started, restarted, f"with ca={keys}")
+            self.assert_all_work()
+        self.assertEqual(self.lab.read("dh1", f"{CLIENTS}/schema/endpoints"),
+                         "".join(f"https://{address(n)}:2379\n" for n in (1, 2, 3)))
+        if tls in ("two-cas", "intermediate", "self-signed", "self-signed-leaf"):
+            for host in ("dh1", "dh2", "dh3"):
+                self.assertEqual(self.trusted(host, cacert) & self.trusted(host, f"{SSL}/ca.crt"), set(), host)
+
+        found = json.loads(self.job_succeeds("--json=short", "cluster", host="dh3"))
+        self.assertEqual(sorted(m["role"] for m in found["members"]), ["follower", "follower", "leader"])
+        self.job_succeeds("remove", "--yes", address(3), host="dh2")
+        self.assert_all_work()
+        self.assertEqual([self.lab.read("dh1", path) for path in files], before, "what only dh3 needed is dropped")
+        self.assert_nothing_left()
+
+    def test_one_ca(self):
+        self.check("one-ca", client_links="shared")
+
+    def test_two_cas(self):
+        self.check("two-cas", client_auth="cert")
+
+    def test_intermediate(self):
+        self.check("intermediate")
+
+    def test_self_signed(self):
+        self.check("self-signed", restarts=(True, True))
+
+    def test_self_signed_leaf(self):
+        self.check("self-signed-leaf", restarts=(True, True))
+
+    def test_one_cert(self):
+        self.check("one-cert", restarts=(True, True))
+
+    def test_auto_tls(self):
+        self.check("auto-tls", restarts=(False, False))
+
+    def test_no_key_ids(self):
+        self.check("no-key-ids")
+
+
+class SiteFiles(OwnLabCase):
+
+    def test_endpoints_and_links(self):
+        """Separator, order, names and links stay, on a member and on a new node that had clients before."""
+        self.up(3, 2, root_client="all")
+        one, two, three = (f"{address(n)}:2379" for n in (1, 2, 3))
+        for host in ("dh1", "dh3"):
+            self.sh(host, f"""cd {CLIENTS}
+                printf 'https://{two}, https://{one}' >acl-ro/endpoints
+                printf '{two}\\r\\n{one}\\r\\n' >acl-rw/endpoints
+                install -d -o irisadmin ../shared /etc/site
+                for f in endpoints cacert; do
+                    install -o irisadmin -m 0644 schema/$f ../shared/$f
+                    ln -sf ../../shared/$f schema/$f; chown -h irisadmin schema/$f
+                    install -m 0644 schema-ro/$f /etc/site/$f; ln -sf /etc/site/$f schema-ro/$f
+                done""")
+        links = f"cd {CLIENTS}; stat -c '%U %N' schema*/endpoints schema*/cacert"
+        were = self.sh("dh1", links)
+
+        self.sh("dh1", f"""cd {CLIENTS}; cp -p datarouting-ro/endpoints /var/tmp
+            ln -sf /var/tmp/endpoints datarouting-ro/endpoints; chown -h irisadmin datarouting-ro/endpoints""")
+        self.assertIn(f"{CLIENTS}/datarouting-ro/endpoints leads out of", self.add(address(3), expect=REFUSED))
+        self.sh("dh1", f"mv /var/tmp/endpoints {CLIENTS}/datarouting-ro/endpoints")
+
+        self.add(address(3))
+        self.assert_all_work()
+        for host in ("dh1", "dh3"):
+            self.assertEqual(self.sh(host, links), were)
+            self.assertEqual(self.lab.host(host).path(f"{CLIENTS}/acl-ro/endpoints").read_bytes().decode(),
+                             f"https://{two}, https://{one}, https://{three}")
+            self.assertEqual(self.lab.host(host).path(f"{CLIENTS}/acl-rw/endpoints").read_bytes().decode(),
+                             f"{two}\r\n{one}\r\n{three}\r\n")
+
+        self.sh("dh3", f"sed -i s/{address(2)}/dh2/ {CLIENTS}/acl-ro/endpoints")
+        self.job_succeeds("remove", "--yes", address(2))
+        self.assert_all_work()
+        for host in ("dh1", "dh3"):
+            self.assertEqual(self.sh(host, links), were)
+            self.assertEqual(self.lab.read(host, f"{CLIENTS}/acl-ro/endpoints"), f"https://{one}, https://{three}")
+            self.assertNotIn(address(2), self.sh(host, f"tar -xzOf {SYSCONFIG}/dh_etcd_config.tgz"))
+
+    def test_what_cannot_work(self):
+        """Each is rolled back with its cause before any member is restarted."""
+        self.up(2, 1, tls="two-cas")
+        before, listed, started = states(self.lab), members(self.lab), self.etcd_started("dh1")
+        self.lab.set_switch("dh1", authority="new")
+        self.assertIn(f"for {address(2)} is not valid for the name in {CLIENTS}/",
+                      self.add(address(2), expect=ROLLED_BACK))
+        self.lab.set_switch("dh1", authority="fixed", tls="auto-tls")
+        self.assertIn("would refuse the new node", self.add(address(2), expect=ROLLED_BACK))
+        self.assert_unchanged(before, listed)
+
+        self.lab.set_switch("dh1", tls="two-cas", ca="same")
+        self.sh("dh1", f"""cd {SYSCONFIG}; mv ca ca.away; cp -r ca.away ca; rm ca/client-ca.*
+            openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=planted -keyout ca/client-ca.key -out ca/client-ca.crt
+            chown -R irisadmin ca""")
+        self.assertIn("that no member trusts", self.add(address(2), expect=ROLLED_BACK))
+        self.assertEqual(self.etcd_started("dh1"), started)
+
+    def test_company_ca(self):
+        """The member's CA is only in the clients' folders, beside a certificate of their owner. Neither is passed on,
+        until root names the CA. The job runs on a host without a member."""
+        self.up(4, 1, tls="two-cas", root_client="all")
+        cacert = f"{CLIENTS}/root/cacert"
+        company = self.trusted("dh1", cacert)
+        self.sh("dh4", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -keyout /dev/null >>{cacert}")
+        own = self.trusted("dh4", cacert) - company
+        self.assertEqual(len(own), 1)
+        self.lab.set_switch(None, tls="one-ca")
+        for host in ("dh2", "dh3"):
+            self.sh(host, f"rm -r {CLIENTS}")
+
+        self.add(address(2), host="dh4")
+        job = self.newest_job("dh4")["job"]
+        self.assertIn("trust its certificate itself", str([line["MESSAGE"] for line in self.journal(job, "dh4")]))
+        self.assert_all_work("dh1", "dh2", "dh4")
+        self.assertLessEqual(self.trusted("dh1", f"{SSL}/server.crt"), self.trusted("dh2", cacert))
+        for host, path in (("dh2", cacert), ("dh2", f"{SSL}/ca.crt"), ("dh1", f"{SSL}/ca.crt"),
+                           ("dh4", f"/var/lib/dhetcd/jobs/{job}/trust.pem")):
+            self.assertEqual(self.trusted(host, path) & (own | company), set(), f"{host}: {path}")
+
+        self.lab.write("dh4", "/etc/dhetcd/company.pem", "\n".join(company) + "\n")
+        self.lab.write("dh4", CONF, "[etcd]\nCAFile=/etc/dhetcd/company.pem\n")
+        self.add(address(3), host="dh4")
+        self.assert_all_work()
+        self.assertEqual(self.trusted("dh3", cacert) & (own | company), company)
+
+    def test_rescue(self):
+        """The survivor's clients and package forget the lost member, and work with the next one."""
+        self.up(3, 2, tls="self-signed-leaf")
+        self.job_succeeds("backup")
+        self.lab.cut_power("dh2")
+        self.job_succeeds("rescue", "--yes-i-lose-quorum")
+        self.assert_all_work("dh1")
+        self.add(address(3))
+        self.assert_all_work("dh1", "dh3")
+
+
+class Drawn(OwnLabCase):
+    """A combination of all switches, drawn by the seed of the run."""
+
+    seconds = 150
+    FIXED = ("authority", "writes", "root_client")  # other values are refused, or need a setting
+
+    def test_add_replace_remove(self):
+        seed = int(run.run([str(LAB.parent / "seed")]).stdout)
+        draw = random.Random(seed)
+        chosen = {name: draw.choice(one[0]) for name, one in switches.SWITCHES.items() if name not in self.FIXED}
+        print(f"seed {seed}: {chosen}", flush=True)
+        self.up(5, 1, **chosen)
+        old, gone = draw.sample((2, 3, 4), 2)
+        left = [f"dh{n}" for n in (1, 2, 3, 4, 5) if n not in (old, gone)]
+
+        for job in (["add", address(2), address(3), address(4)], ["replace", "--yes", address(old), address(5)],
+                    ["remove", "--yes", address(gone)]):
+            self.lab.set_switch(None, ca=draw.choice(("new", "same")))
+            self.job_succeeds(*job)
+        self.assert_all_work(*left)
+
+        for off in left:
+            self.lab.exec(off, ["systemctl", "stop", "dh-etcd"])
+            for host in map(self.lab.host, left):
+                folder = clients.read_folder(host, f"{CLIENTS}/schema")
+                self.wait(f"the client of {host.name} writes without {off}", lambda: clients.etcdctl(
+                    host, folder, folder.endpoints, "put", "/schema/drawn", off).returncode == 0, 60)
+            self.lab.exec(off, ["systemctl", "start", "dh-etcd"])
+            self.lab.wait_healthy(3)
+
+
+if __name__ == "__main__":
+    unittest.main()
