@@ -47,8 +47,8 @@ journal names it.
 
 *generate*: "config_generator.sh --self-signed --servers …", "replace the newly generated passwords in the archive with the previously existing ones"
 	On the job's host, once for all nodes of the job, with the cluster ID that _/etc/etcd/dh/latest_ names. Members keep their node
-	numbers; new nodes get free ones. The package gets the present passwords, and trusts the present CA beside a new one. Undo:
-	nothing was changed.
+	numbers; new nodes get free ones. The package gets the present passwords, and its clients and members trust the present members; see
+	TRUST. The job is rolled back here if a certificate is not valid for the clients' _authority_. Undo: nothing was changed.
 
 *add-early*: nothing on the page
 	*add-learner* for the job's first node, done before *trust-new-ca* restarts the members, because etcd adds no member for 5 seconds after a
@@ -56,7 +56,8 @@ journal names it.
 	quorum for that, the members are restored first.
 
 *trust-new-ca*: nothing on the page
-	Only where the generator made a new CA: each member trusts it beside the present one, and is restarted for that, one at a time, the
+	Only where a member would not accept the new node as a peer, or the certificates of its clients: each member trusts the new CA, or
+	self-signed certificate, beside the present ones, and is restarted for that, one at a time, the
 	leader last and only after it has handed over. Undo: the members' old files, without a restart.
 
 	After a restart etcd waits up to two election timeouts for a leader, and serves nobody meanwhile. The only member of a cluster has no
@@ -88,7 +89,7 @@ journal names it.
 
 *finish*: "change initial-cluster-state back to new"
 	On every member _initial-cluster_ lists all members, with the state _new_. On every host the clients know the new node's endpoint and
-	the new CA, and the package is the new one. A running etcd reads none of it.
+	its CA, and the package is the new one; see CLIENTS. CAs that no member needs are dropped. A running etcd reads none of it.
 
 *restart*: "systemctl restart dh-etcd"
 	Only with *--restart=always*, since it changes nothing: one member at a time, the leader last.
@@ -149,6 +150,35 @@ The files that settings name go with them: the keys of _auth-token: jwt_, and ea
 file gets the same path if that lies below _/etc/etcd/dh/latest_ and is free, and is used in its place if the node has the same file outside
 of _/etc/etcd/dh_. Otherwise it becomes _/etc/etcd/dh/latest/shared.KEY_. It belongs to etcd, with mode 0600, and an undo removes it. Only
 the first 12 digits of its SHA-256 are ever shown. A file that the user etcd cannot read by owner, group and mode is refused.
+
+# TRUST
+
+Peers trust the _trusted-ca-file_ of _peer-transport-security_, or everybody with _auto-tls_. Clients trust their _cacert_. dhetcd keeps the
+two apart, and needs no setting for one CA, two CAs, an intermediate CA, self-signed certificates, or one certificate for all.
+
+Trust comes only from a member's own files and from *CAFile=*, never from a client folder, which belongs to another account. dhetcd
+itself trusts the certificate that a member has in its files, and fetches it over ssh where this host does not know it. The clients of a new
+node get a CA that verifies the member from those sources. If there is none, they get the member's certificate itself, and the job says
+so: their _cacert_ then has to follow when that certificate is renewed. A package with a key that lay in a file of another account before,
+and that no member trusts, is rejected.
+
+Each certificate that dhetcd adds to a file has a comment line before it. *finish* drops such a certificate once it verifies no
+member; a running etcd trusts it until its next restart. Nothing is dropped while a member's host is unreachable, nor from a file that
+verifies client certificates, since hosts outside the job may have some. Certificates that dhetcd 1.0 added have no comment, and stay.
+
+# CLIENTS
+
+A client's _endpoints_ is edited, never replaced: new nodes are appended with the file's own separator, and the entries of a member that
+leaves are removed, by address or by name. All other entries stay as they are written. A folder that lists no member, and whose _cacert_
+verifies none, is left alone. A new node that had clients of the cluster keeps their _endpoints_ and _cacert_ as well; there,
+_https://ADDRESS:2379_ of a host that is no member is removed, and missing members are added.
+
+A link stays a link, and its target is edited. Root's links may lead anywhere but into _/usr_, the system's certificates and the member's
+files; another account's only to its own files below _/etc/sysconfig/deephaven/etcd_. Any other link is refused before the job, except
+a _cacert_ that leads to root's or the member's file: then the job is rolled back if that file would have to change.
+
+After *add*, *remove*, *replace* and *rescue* the package on each host of the job has the members' endpoints and trust, and no
+configuration of a member that has left.
 
 # SEVERAL NODES
 

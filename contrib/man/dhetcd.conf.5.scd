@@ -47,8 +47,9 @@ the login shell there prints before the connection is made does no harm.
 # [ETCD]
 
 *CAFile=*, *CertFile=*, *KeyFile=*
-	The authority of the members, and the certificate and key to log in with. Default: the authorities that *config.yaml* of
-	this host trusts, or, where it has no member, those beside its root client; the other two are found there by their content.
+	CAs of the members' client port, and the certificate and key to log in with. Without *CAFile=*, dhetcd trusts what the members have
+	in their own files, and asks their hosts for it. Set it where ssh does not reach them, or to give new nodes' clients a CA that no member
+	has in its files; see TRUST in *dhetcd-steps*(7). By default the other two are found in the root client's folder by their content.
 
 *DataDirectory=*
 	Where etcd's data may be besides _/var/lib/etcd_: what *data-dir* in config.yaml names is moved and owned below these

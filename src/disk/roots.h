@@ -7,8 +7,9 @@
 
 /* The etcd configuration directory, the vendor's sysconfig directory for etcd, and the files of the dh-etcd unit, as
  * absolute paths without links; where one of the first two is not there yet, what it will be made in. Beside them,
- * where root has put them elsewhere, the directory of config.yaml and the files of the CAs that it trusts, and files that clients share. -EPERM where
- * somebody who is not root has made a link that leads out of them. Caller frees. */
+ * where root has put them elsewhere, the directory of config.yaml and the files of the CAs that it trusts, and
+ * files that clients share. -EPERM where somebody who is not root has made a link that leads out of them. Caller
+ * frees. */
 int host_roots(char ***ret, char **reterr) _must_check_;
 
 /* Of these the files of the dh-etcd unit, which systemd and the vendor's script change in place. */

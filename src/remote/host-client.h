@@ -136,8 +136,8 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
  *   Generate   "servers": [ADDRESS], "cluster_id", "members" (src/deephaven/clients/membership.h). config_generator.sh
  *              on copies; the package, with the present passwords and trust in the members, is then
  *              host/JOB/package/dh_etcd_config.tgz, and nothing else is changed
- *   Unpack     "number", "members", "values": {KEY: s}. config_packager.sh unpackage-server and -client on copies, the values in
- *              config.yaml, and what came of it in place of what was there
+ *   Unpack     "number", "members", "values": {KEY: s}. config_packager.sh unpackage-server and -client on copies,
+ *              the values in config.yaml, and what came of it in place of what was there
  *   Configure  config.yaml, what the member trusts, the clients and the package: src/host/methods/configure.c
  *   Enable     enable_dh_etcd_systemd.sh, on the host itself
  *   PrepareDataDirectory  "move_aside": b. The data directory of config.yaml is absent or empty, else it is moved aside

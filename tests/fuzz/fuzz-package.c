@@ -130,6 +130,17 @@ static void check_info(const PackageInfo *info) {
                 MUST(address_check(*node) >= 0);
 }
 
+/* The package that a host keeps may be another account's. Without nodes there is nothing to change. */
+static void check_update(PackageArchive *p) {
+        _cleanup_free_ char *why = NULL;
+        size_t n = p->n;
+        int r;
+
+        r = package_update(p, &(Membership){}, &why);
+        MUST_EXPLAIN(r, why);
+        MUST(r <= 0 && p->n == n);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         static char buffer[TAR_SIZE_MAX + TAR_SIZE_MAX / 8];
         bool is_package = size > 2 && data[0] == 0x1f && data[1] == 0x8b;
@@ -153,5 +164,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         MUST(r < 0 || p);
         if (r >= 0)
                 check_info(info);
+        if (p)
+                check_update(p);
         return 0;
 }

@@ -11,6 +11,7 @@ if get_option('fuzz')
   fuzz_targets = {
     'cluster-cnf' : [[], disk, []],
     'config-yaml' : [[], disk, []],
+    'endpoints' : [[], disk, []],
     'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer']],
     'installer-output' : [[], disk, []],
     'job' : [['../../src/dhetcdd/job.c'], jobs, []],
