@@ -108,6 +108,25 @@ static int collect_configs(const PackageArchive *p, PackageInfo *info, char **re
         return 0;
 }
 
+static int check_certificates_parse(const PackageArchive *p, char **reterr) {
+        const char *previous = NULL;
+
+        for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++) {
+                _cleanup_certificates_ Certificates list = {};
+                int r;
+
+                /* Parsing is slow, and most files have no certificate or are one more copy of the CA. */
+                if (!package_entry_is_file(e) || e->size > PEM_SIZE_MAX || !strstr(e->data, "CERTIFICATE") ||
+                    streq(e->data, previous))
+                        continue;
+                r = certificates_parse(e->data, &list, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "entry '%s'", e->path);
+                previous = e->data;
+        }
+        return 0;
+}
+
 int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_(package_info_freep) PackageInfo *info = calloc(1, sizeof(PackageInfo));
@@ -120,6 +139,9 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
                 return r;
 
         r = collect_configs(p, info, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", path);
+        r = check_certificates_parse(p, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", path);
 
