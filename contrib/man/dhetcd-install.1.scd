@@ -39,7 +39,8 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]
 	Steps 2 and 8 of the vendor's page: run the installer's jar, where _cluster.cnf_ lacks what it generates, and
 	_master_install.sh_, as the user who owns _DIR_; nobody else, but root, may be able to change what is in it. Both are
-	transient units of their own. Every line is in the journal, those that report an error as warnings. It is a job like any other, and
+	transient units of their own. _DIR_ may lie in _/tmp_, as in the vendor's examples. They have a terminal, for *sudo*(8) with _requiretty_; a question
+	that is asked there gets the end of the file as its answer. Every line is in the journal, those that report an error as warnings. It is a job like any other, and
 	succeeds where the installer does, or, with *--expect=etcd-setup-check*, where that
 	failed in _etcd_configure.sh.setup_check_ and nowhere else, as the page says it does as long as the new nodes are no
 	members. Otherwise it has *failed*: what the installer has done stays. It is refused where another job runs or waits.

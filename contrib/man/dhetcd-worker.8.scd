@@ -14,6 +14,8 @@ dhetcd-worker, dhetcd.slice - does a job
 
 /usr/libexec/dhetcd/dhetcd-worker elect _CLUSTER-ID_ _MEMBER-ID_
 
+/usr/libexec/dhetcd/dhetcd-worker terminal _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
+
 # DESCRIPTION
 
 *dhetcdd*(8) starts it, in transient units in _dhetcd.slice_; it is not for the command line. The log of _JOB_ is
@@ -49,6 +51,9 @@ is refused for good, nor while this host shuts down.
 *elect*
 	The main process of *dhetcd-etcd-election.service*: tells this host's etcd to start an election, again and again until the unit is
 	stopped. The IDs are etcd's, in hexadecimal.
+
+*terminal* _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
+	Begins each unit of the vendor's installer: executes the program with _DEVICE_ as its controlling terminal.
 
 The units of a job can be inspected like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
 \--slice=dhetcd.slice*. Afterwards *journalctl DHETCD_JOB=*_JOB_ has all of it.

@@ -172,8 +172,7 @@ static int find_owner(Installer *i, gid_t *ret_gid, char **reterr) {
         struct stat st;
 
         if (lstat(i->dir, &st) < 0)
-                return fail(reterr, -EINVAL, "%s: %s; dhetcd does not see what is in /tmp and /var/tmp", i->dir,
-                            strerror(errno));
+                return fail(reterr, -EINVAL, "%s: %s", i->dir, strerror(errno));
         if (!S_ISDIR(st.st_mode))
                 return fail(reterr, -EINVAL, "%s is no folder", i->dir);
         errno = 0;

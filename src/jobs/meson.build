@@ -84,6 +84,7 @@ jobs_lib = static_library('jobs',
   'window.c',
   'work-ops.c',
   include_directories : src_inc,
-  c_args : ['-DDHETCD_BIN_DIR="@0@"'.format(get_option('prefix') / get_option('bindir'))],
+  c_args : ['-DDHETCD_BIN_DIR="@0@"'.format(get_option('prefix') / get_option('bindir')),
+    '-DDHETCD_LIBEXEC_DIR="@0@"'.format(libexec)],
   dependencies : jobs_needs)
 jobs = declare_dependency(link_with : jobs_lib, dependencies : jobs_needs)

@@ -16,6 +16,7 @@
 
 #include "basic/error.h"
 #include "election.h"
+#include "terminal.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/probe.h"
@@ -305,6 +306,8 @@ int main(int argc, char *argv[]) {
                 cancel_fd = open_cancel_fd();
                 return probe_and_print(argv[2], cancel_fd);
         }
+        if (argc >= 4 && streq(argv[1], "terminal"))
+                return terminal_exec(argv[2], argv + 3);
         if (argc == 4 && streq(argv[1], "elect")) {
                 r = election_call(argv[2], argv[3], &why);
                 fprintf(stderr, "etcd cannot be told to elect itself at once, and waits for its election timeout: %s\n",
@@ -316,6 +319,7 @@ int main(int argc, char *argv[]) {
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"
                                 "       dhetcd-worker elect CLUSTER-ID MEMBER-ID\n"
+                                "       dhetcd-worker terminal DEVICE PROGRAM [ARGUMENT]...\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;
         }

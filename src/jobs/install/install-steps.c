@@ -11,11 +11,11 @@
 #include "basic/files/untrusted-path.h"
 #include "bus/names.h"
 #include "cnf-status.h"
+#include "left-to-do.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
 #include "deephaven/installer.h"
 
-#define COMPLETE "installer-complete" /* a note in the log: it has run to its end */
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)
 
 /* ---- cluster.cnf ---- */
@@ -90,6 +90,7 @@ static int extend_cnf(Work *w, char **reterr) {
         r = program_run(w,
                         &(Program){ .name = PROGRAM_CNF,
                                     .user = i.user,
+                                    .uid = i.uid,
                                     .dir = i.dir,
                                     .argv = (const char *const *) argv,
                                     .deadline = now_boot() + CNF_TIMEOUT },
@@ -163,6 +164,7 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
         int r = program_run(w,
                             &(Program){ .name = PROGRAM_JAR,
                                         .user = i->user,
+                                        .uid = i->uid,
                                         .dir = i->dir,
                                         .argv = (const char *const[]){ i->java, "-jar", i->jar, NULL },
                                         .deadline = deadline },
@@ -183,6 +185,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         int r = program_run(w,
                             &(Program){ .name = PROGRAM_SCRIPT,
                                         .user = i->user,
+                                        .uid = i->uid,
                                         .dir = i->dir,
                                         .argv = (const char *const[]){ i->script, NULL },
                                         .deadline = deadline },
@@ -192,7 +195,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                 return fail(reterr, r, "%s", error_text(why, r));
         switch (installer_output_verdict(&output, r >= 0)) {
         case INSTALLER_SUCCEEDED:
-                return txn_remember(w->transaction, COMPLETE, json_true(), reterr);
+                return txn_remember(w->transaction, INSTALLER_COMPLETE, json_true(), reterr);
         case INSTALLER_FAILED_AS_EXPECTED:
                 if (!expects)
                         return explain_setup_check(w, reterr);
@@ -240,9 +243,19 @@ static int install_check(void *world, char **reterr) {
 
 static int install_apply(void *world, char **reterr) {
         Work *w = world;
-        int r = job_traits(w->request->kind)->adds ? extend_cnf(w, reterr) : 0;
+        int r;
 
-        return r < 0 ? r : run_all(w, w->request->install.expects || w->request->kind == JOB_GROW, reterr);
+        if (job_traits(w->request->kind)->adds) {
+                r = extend_cnf(w, reterr);
+                if (r < 0)
+                        return r;
+        }
+        r = run_all(w, w->request->install.expects || w->request->kind == JOB_GROW, reterr);
+        if (r < 0)
+                return r;
+        if (w->request->kind == JOB_INSTALL) /* this step is the whole job */
+                left_to_do_report(w);
+        return 0;
 }
 
 const Step step_install = {
@@ -260,14 +273,10 @@ static int left(const Work *w, int error, char **reterr) {
                     w->request->install.dir);
 }
 
-bool install_is_complete(const Work *w) {
-        return txn_recall(w->transaction, COMPLETE);
-}
-
 int install_end_elsewhere(Work *w, const char *text, char **reterr) {
         _cleanup_free_ char *why = NULL;
 
-        if (w->request->kind != JOB_GROW || txn_recall(w->transaction, COMPLETE))
+        if (w->request->kind != JOB_GROW || txn_recall(w->transaction, INSTALLER_COMPLETE))
                 return txn_end(w->transaction, TXN_SUCCEEDED, text, reterr);
         (void) left(w, -EINTR, &why);
         return txn_end(w->transaction, TXN_FAILED, why, reterr);
@@ -278,7 +287,7 @@ int install_end_elsewhere(Work *w, const char *text, char **reterr) {
 static int install_again_check(void *world, char **reterr) {
         const Work *w = world;
 
-        if (txn_recall(w->transaction, COMPLETE))
+        if (txn_recall(w->transaction, INSTALLER_COMPLETE))
                 return skip_step(reterr, "it has run to its end");
         return w->installer_cancel_fd >= 0 && !program_is_canceled(w) ? 1 : left(w, -ECANCELED, reterr);
 }

@@ -9,6 +9,7 @@
 typedef struct Program {
         const char *name; /* of its unit, and in messages: one of program_names */
         const char *user, *dir;
+        uid_t uid; /* of that user */
         const char *const *argv;
         uint64_t deadline; /* CLOCK_BOOTTIME, microseconds; then it is ended */
 } Program;
@@ -25,8 +26,11 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
  * installer is missing. Returns the state. */
 int install_end_elsewhere(Work *w, const char *text, char **reterr) _must_check_;
 
-/* Whether the job has run the installer to its end. */
-bool install_is_complete(const Work *w);
+#define INSTALLER_COMPLETE "installer-complete" /* a note in the log: the installer has run to its end */
+
+static inline bool install_is_complete(const Work *w) {
+        return txn_recall(w->transaction, INSTALLER_COMPLETE);
+}
 
 /* Whether somebody wants the job to end. The end of its window is for the nodes, and cuts no installer short. */
 bool program_is_canceled(const Work *w);

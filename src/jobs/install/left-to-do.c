@@ -209,7 +209,7 @@ void left_to_do_report(Work *w) {
         json_t *item;
         size_t i;
 
-        if (!changed && !edited_cnf && !awaits_nodes && (!w->present || back))
+        if (!changed && !edited_cnf && !awaits_nodes)
                 return;
 
         s.left = json_array();

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* A program of the installer as a transient unit, whose output comes through a pipe: it is complete when the unit has
- * ended. */
+ * ended. It also has a terminal, as when an operator runs it, since sudo may require one. Nobody types there: whatever
+ * asks a question reads the end of the file. */
 
 #include "install.h"
 
@@ -10,6 +11,7 @@
 #include <sys/signalfd.h>
 #include <systemd/sd-bus.h>
 #include <systemd/sd-event.h>
+#include <termios.h>
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
@@ -21,18 +23,35 @@
 #define LINE_MAX_BYTES 8192U
 #define STOP_USEC (10 * USEC_PER_SEC)    /* from SIGTERM to SIGKILL */
 #define STOP_TIMEOUT (60 * USEC_PER_SEC) /* and for systemd to say so */
+#define END_OF_FILE_USEC (250 * USEC_PER_MSEC)
 
-typedef struct Run {
+typedef struct Run Run;
+
+/* The pipe, or the terminal. */
+typedef struct Stream {
+        Run *run;
+        int fd;
+        char line[LINE_MAX_BYTES];
+        size_t used;
+} Stream;
+
+struct Run {
         Work *w;
         const char *unit;
         sd_bus *bus;
         uint64_t timeout; /* what is left until its deadline */
-        int fd;           /* of the pipe */
-        char line[LINE_MAX_BYTES];
-        size_t used;
+        Stream pipe, terminal;
+        int terminal_peer; /* the program's end; while it is open here, the terminal does not hang up */
+        char terminal_path[64];
         InstallerOutput *output;
         bool canceled;
-} Run;
+};
+
+static void run_done(Run *r) {
+        closep(&r->pipe.fd);
+        closep(&r->terminal.fd);
+        closep(&r->terminal_peer);
+}
 
 static char *unit_name(const Work *w, const char *program) {
         return format("dhetcd-installer-%s-%s.service", w->job, program);
@@ -40,29 +59,38 @@ static char *unit_name(const Work *w, const char *program) {
 
 /* ---- its lines ---- */
 
-static void end_line(Run *r) {
+static void end_line(Stream *s) {
+        Run *r = s->run;
         EventContext context = work_context(r->w, work_this_host(r->w));
-        _cleanup_free_ char *line = installer_line_clean(r->line, r->used);
+        _cleanup_free_ char *line = installer_line_clean(s->line, s->used);
         bool error = line && installer_output_add(r->output, line);
 
-        r->used = 0;
+        s->used = 0;
         context.unit = r->unit;
         if (line)
                 log_event(EVENT_INSTALLER_OUTPUT, error ? LOG_WARNING : LOG_INFO, &context, "%s", line);
 }
 
 /* Whether there may be more at once. */
-static bool read_some(Run *r) {
+static bool read_some(Stream *s) {
         char data[16384];
-        ssize_t n = read(r->fd, data, sizeof(data));
+        ssize_t n = read(s->fd, data, sizeof(data));
 
         for (ssize_t i = 0; i < n; i++) {
-                if (data[i] == '\n' || r->used == sizeof(r->line))
-                        end_line(r);
+                if (data[i] == '\n' || s->used == sizeof(s->line))
+                        end_line(s);
                 if (data[i] != '\n')
-                        r->line[r->used++] = data[i];
+                        s->line[s->used++] = data[i];
         }
         return n > 0 || (n < 0 && errno == EINTR);
+}
+
+/* All processes of the unit have exited: what can be read now is the rest. */
+static void read_rest(Stream *s) {
+        while (s->fd >= 0 && read_some(s))
+                ;
+        if (s->used > 0)
+                end_line(s);
 }
 
 static int on_output(sd_event_source *source, int fd, uint32_t events, void *userdata) {
@@ -70,6 +98,43 @@ static int on_output(sd_event_source *source, int fd, uint32_t events, void *use
                 (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
         return 0;
 }
+
+/* ---- its terminal ---- */
+
+/* Again and again, since sudo and ssh discard what was typed before their question. */
+static int type_end_of_file(sd_event_source *source, uint64_t usec, void *userdata) {
+        const Run *r = userdata;
+
+        (void) (write(r->terminal.fd, &(char){ CEOF }, 1) < 0); /* a full terminal has enough of them */
+        (void) sd_event_source_set_time(source, now_boot() + END_OF_FILE_USEC);
+        return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
+}
+
+static int open_terminal(Run *r, uid_t uid, sd_event *event) {
+        struct termios modes;
+        int k;
+
+        r->terminal.fd = posix_openpt(O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
+        if (r->terminal.fd < 0 || unlockpt(r->terminal.fd) < 0)
+                return -errno;
+        k = ptsname_r(r->terminal.fd, r->terminal_path, sizeof(r->terminal_path));
+        if (k != 0)
+                return -k;
+        r->terminal_peer = open(r->terminal_path, O_RDWR | O_NOCTTY | O_CLOEXEC);
+        if (r->terminal_peer < 0 || tcgetattr(r->terminal_peer, &modes) < 0)
+                return -errno;
+        modes.c_lflag &= ~(tcflag_t) ECHO;
+        modes.c_oflag &= ~(tcflag_t) OPOST;
+        if (tcsetattr(r->terminal_peer, TCSANOW, &modes) < 0 || fchown(r->terminal_peer, uid, (gid_t) -1) < 0)
+                return -errno;
+
+        k = sd_event_add_io(event, NULL, r->terminal.fd, EPOLLIN, on_output, &r->terminal);
+        if (k < 0)
+                return k;
+        return sd_event_add_time(event, NULL, CLOCK_BOOTTIME, 0, 0, type_end_of_file, r);
+}
+
+/* ---- canceling ---- */
 
 bool program_is_canceled(const Work *w) {
         struct signalfd_siginfo si;
@@ -92,6 +157,7 @@ static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *use
 /* ---- the unit ---- */
 
 static int installer_unit_message(const Run *r, const Program *p, int output, sd_bus_message **ret) {
+        static const char launcher[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *title = format("Deephaven installer: %s (job %s)", p->name, r->w->job),
                             *worker = format(DHETCD_JOB_UNIT, r->w->job), *field = format("DHETCD_JOB=%s", r->w->job);
         UnitProperties u;
@@ -108,13 +174,14 @@ static int installer_unit_message(const Run *r, const Program *p, int output, sd
         unit_property(&u, "TimeoutStopUSec", "t", (uint64_t) STOP_USEC);
         unit_property(&u, "BindsTo", "as", 1, worker); /* if that stops, PID 1 stops this one */
         unit_property(&u, "StandardInput", "s", "null");
+        unit_property(&u, "Environment", "as", 1, "TERM=dumb");
         unit_property(&u, "StandardOutputFileDescriptor", "h", output);
         unit_property(&u, "StandardErrorFileDescriptor", "h", output);
         unit_property(&u, "User", "s", p->user);
         unit_property(&u, "WorkingDirectory", "s", p->dir);
         unit_property_log_fields(&u, (const char *const[]){ field, NULL });
-        /* SELinux lets systemd itself execute nothing in a home directory. env(1) would misread a path with a "=". */
-        unit_property_command(&u, (const char *const[]){ "/usr/bin/nice", "--adjustment=0", "--", NULL }, p->argv);
+        /* SELinux lets systemd itself execute nothing in a home directory, but the worker may. */
+        unit_property_command(&u, (const char *const[]){ launcher, "terminal", r->terminal_path, NULL }, p->argv);
         return unit_properties_close(&u, ret);
 }
 
@@ -131,20 +198,35 @@ static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr)
 
 static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        _cleanup_close_ int output = -EBADF;
         int fds[2], k;
 
         if (pipe2(fds, O_CLOEXEC) < 0)
                 return -errno;
-        r->fd = fds[0];
-        k = fcntl(r->fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
-        if (k >= 0)
-                k = sd_event_add_io(event, NULL, r->fd, EPOLLIN, on_output, r);
-        if (k >= 0 && r->w->installer_cancel_fd >= 0)
+        r->pipe.fd = fds[0];
+        output = fds[1];
+        if (fcntl(r->pipe.fd, F_SETFL, O_NONBLOCK) < 0)
+                return -errno;
+        k = sd_event_add_io(event, NULL, r->pipe.fd, EPOLLIN, on_output, &r->pipe);
+        if (k < 0)
+                return k;
+        if (r->w->installer_cancel_fd >= 0) {
                 k = sd_event_add_io(event, NULL, r->w->installer_cancel_fd, EPOLLIN, on_cancel, r);
-        if (k >= 0)
-                k = installer_unit_message(r, p, fds[1], &m);
-        close(fds[1]); /* the message has its own copy of it */
-        return k < 0 ? k : unit_run(r->bus, m, r->unit, r->timeout + STOP_TIMEOUT, ret_result, reterr);
+                if (k < 0)
+                        return k;
+        }
+
+        k = open_terminal(r, p->uid, event);
+        if (k < 0) {
+                *r->terminal_path = '\0';
+                work_event(r->w, EVENT_WARNING, LOG_WARNING, NULL,
+                           "\"%s\" runs without a terminal, which sudo may require: %s", p->argv[0], strerror(-k));
+        }
+
+        k = installer_unit_message(r, p, output, &m);
+        if (k < 0)
+                return k;
+        return unit_run(r->bus, m, r->unit, r->timeout + STOP_TIMEOUT, ret_result, reterr);
 }
 
 static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, char **reterr) {
@@ -165,11 +247,13 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
         _cleanup_free_ char *unit = unit_name(w, p->name), *result = NULL, *why = NULL;
         _cleanup_(unit_state_done) UnitState state = {};
         uint64_t now = now_boot();
-        Run run = { .w = w,
-                    .unit = unit,
-                    .timeout = p->deadline > now ? p->deadline - now : 1, /* 0 would be no limit */
-                    .fd = -EBADF,
-                    .output = output };
+        _cleanup_(run_done) Run run = { .w = w,
+                                        .unit = unit,
+                                        .timeout = p->deadline > now ? p->deadline - now : 1, /* 0 would be no limit */
+                                        .pipe = { .run = &run, .fd = -EBADF },
+                                        .terminal = { .run = &run, .fd = -EBADF },
+                                        .terminal_peer = -EBADF,
+                                        .output = output };
         int r, k;
 
         r = unit ? open_installer_bus(&event, &bus, reterr) : -ENOMEM;
@@ -181,16 +265,10 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
         run.canceled = run.canceled || r == -ECANCELED; /* by an operator, with systemctl */
         if (run.canceled || r == -ETIMEDOUT)            /* until it has ended, it runs */
                 (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
-        if (result) {
-                while (read_some(&run)) /* all processes of the unit have exited: what is in the pipe is the rest */
-                        ;
-                if (run.used > 0)
-                        end_line(&run);
-        }
-        if (run.fd >= 0)
-                close(run.fd);
         if (!result)
                 return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], error_text(why, r));
+        read_rest(&run.pipe);
+        read_rest(&run.terminal);
 
         k = unit_read_state(bus, unit, &state, reterr);
         if (k >= 0 && (r < 0 || !streq(state.result, "success")))

@@ -208,6 +208,25 @@ class Install(InstallerCase):
         finally:
             self.lab.exec("dh1", ["sh", "-c", f"chown -R root {DIR}; rm -f /etc/sudoers.d/irisadmin"])
 
+    def test_2_install_in_tmp_with_requiretty(self):
+        """As the vendor's example has it, on a hardened host. A question is shown, and holds nothing up."""
+        there = "/tmp/dh/install"
+        self.lab.write("dh1", CNF, cnf(1, generated=False))
+        self.lab.write("dh1", "/etc/sudoers.d/irisadmin",
+                       "Defaults use_pty, requiretty\nirisadmin ALL=(ALL) NOPASSWD: ALL\n", 0o440)
+        self.addCleanup(self.lab.exec, "dh1", ["rm", "-rf", "/tmp/dh", "/etc/sudoers.d/irisadmin"])
+        self.lab.exec("dh1", ["sh", "-ec", f"""mkdir /tmp/dh; cp -a {DIR} {there}
+            sed -i 's|^broken master_install|echo Sure? >/dev/tty; ! read -r _ </dev/tty|' {there}/master_install.sh
+            chown -R irisadmin {there}; chown nobody /tmp/dh"""])
+        done = self.dhetcd("install", f"--installer-dir={there}")
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertIn("/tmp/dh belongs to user", done.stdout)
+        self.lab.exec("dh1", ["chown", "irisadmin", "/tmp/dh"])
+        done = self.dhetcd("install", f"--installer-dir={there}")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        for line in ("Sure?\n", "master_install.sh runs as irisadmin\n", "Installation complete\n"):
+            self.assertIn(line, done.stdout)
+
     def test_2_install_jar(self):
         """It fails, does not end, or does not make what it should."""
         self.lab.write("dh1", CONF, "[install]\nTimeoutSec=2\n")
