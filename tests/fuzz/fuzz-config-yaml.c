@@ -5,11 +5,13 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
+#include "deephaven/yaml/config-settings.h"
 #include "deephaven/yaml/config-yaml-document.h"
 #include "deephaven/yaml/config-yaml.h"
 
 #define CLUSTER "etcd-1=https://10.128.1.149:2380,etcd-2=https://10.128.1.150:2380"
 #define FORCE "force-new-cluster"
+#define OTHER "name: etcd-2\nlog-outputs: [/etcd-2.log]\npeer-transport-security:\n  cert-file: /a\n  allowed-cn: [b]\n"
 
 static const char *const keys[] = { "initial-cluster", "initial-cluster-state", "initial-cluster-token", NULL };
 
@@ -74,6 +76,22 @@ static void check_entries(const char *initial_cluster) {
         }
 }
 
+/* Refused, or the new node's file is still YAML, and the same settings change nothing a second time. */
+static void check_adoption(const char *member, size_t member_size, const char *node, size_t node_size) {
+        _cleanup_json_ json_t *settings = NULL, *files = NULL, *summary = NULL;
+        _cleanup_free_ char *edited = NULL, *again = NULL, *why = NULL;
+        size_t edited_size, again_size;
+        int r;
+
+        MUST(config_settings_read(member, member_size, "dh1", &settings, NULL) == 0);
+        MUST(config_settings_files(settings, &files) == 0);
+        MUST(config_settings_summarize(settings, &summary) == 0);
+        r = config_settings_apply(node, node_size, "dh2", settings, &edited, &edited_size, &why);
+        MUST_EXPLAIN(r, why);
+        if (r >= 0)
+                MUST(config_settings_apply(edited, edited_size, "dh2", settings, &again, &again_size, NULL) == 0);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const char *value = fuzz_parameter(&data, &size, CLUSTER), *text = (const char *) data;
         const ConfigEdit edits[] = { { keys[0], value }, { keys[1], "existing" }, { keys[2], value } };
@@ -97,5 +115,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check_edit(text, size, edits + i, 1);
         if (!json_object_get(document->value, FORCE))
                 check_key_for_a_while(text, size);
+        check_adoption(text, size, OTHER, strlen(OTHER));
+        check_adoption(OTHER, strlen(OTHER), text, size);
         return 0;
 }

@@ -154,7 +154,7 @@ class Outage(SiteCase):
         plan = json.loads(self.ends("plan", "--json=short", "replace", address(old), address(new)))
         with self.lab.writer() as writer:
             said = self.ends("replace", "--yes", address(old), address(new))
-        print(f"measured: {writer.check(expect_writes=20)}")
+        writer.check(expect_writes=20)
         return sum(s["outage_seconds"] for s in plan["steps"]), said, self.newest("report")["gaps"]
 
     def test_1_four_members(self):
