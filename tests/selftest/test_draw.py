@@ -87,6 +87,8 @@ class Rotation(unittest.TestCase):
         self.assertEqual(draw.preparation_seconds([plain]), first)
         self.assertEqual(draw.preparation_seconds([plain, other]), first + draw.RECOMPILE_SECONDS)
         self.assertEqual(draw.preparation_seconds([plain, Needs("bookworm")]), 2 * first + draw.ROOT_SECONDS)
+        upgrades = [Needs(options=None, packages=(release, "present")) for release in ("0.1.0", "1.0.0")]
+        self.assertEqual(draw.preparation_seconds(upgrades), 3 * draw.PACKAGE_SECONDS)
 
 
 class Batches(unittest.TestCase):

@@ -22,6 +22,7 @@ class Needs:
     suite: str = DEFAULT_SUITE
     options: tuple[str, ...] | None = ()
     etcd: str | None = None
+    packages: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,7 +64,8 @@ def describe(case: type[unittest.TestCase]) -> TestClass:
     return TestClass(name, tuple(f"{name}.{test}" for test in unittest.TestLoader().getTestCaseNames(case)),
                      seconds, setup_seconds, independent=bool(getattr(case, "independent", False)),
                      alone=bool(getattr(case, "alone", False)),
-                     needs=Needs(lab.get("suite", DEFAULT_SUITE), options, lab.get("etcd_version")))
+                     needs=Needs(lab.get("suite", DEFAULT_SUITE), options, lab.get("etcd_version"),
+                                 tuple(getattr(case, "packages", ()))))
 
 
 def named(classes: list[TestClass], name: str) -> set[str]:

@@ -28,6 +28,7 @@ LAB_SECONDS = 10  # to start a lab
 ROOT_SECONDS = 30  # to unpack a root file system
 COMPILE_SECONDS = 50  # the first build for a suite
 RECOMPILE_SECONDS = 15  # each further one, with other options
+PACKAGE_SECONDS = 50  # to build a Debian package
 ETCD_SECONDS = 15  # to unpack another etcd
 
 DRAW_SECONDS = 60  # so much of an independent class is drawn at once
@@ -80,6 +81,7 @@ def preparation_seconds(needs: list[Needs]) -> float:
     compilers = {suite for suite, _ in builds}
     return (ROOT_SECONDS * (len(suites) + len(compilers)) + COMPILE_SECONDS * len(compilers)
             + RECOMPILE_SECONDS * (len(builds) - len(compilers))
+            + PACKAGE_SECONDS * len({package for need in needs for package in need.packages})
             + ETCD_SECONDS * len({need.etcd for need in needs if need.etcd}))
 
 

@@ -4,14 +4,16 @@ tests/lab/README.md says what a class of tests may declare."""
 
 import argparse
 import concurrent.futures
+import contextlib
 import hashlib
 import os
 import pathlib
+import shutil
 import signal
 import sys
 import time
 
-from dhlab import CannotRun, Lab, LabError, compile as compiler, etcd, paths, preconditions, rootfs
+from dhlab import CannotRun, Lab, LabError, compile as compiler, etcd, paths, preconditions, releases, rootfs
 from dhlab.run import run
 
 from . import catalog, draw, report
@@ -63,6 +65,13 @@ def commit() -> str:
         return "an unknown commit"
 
 
+def build_package(name: str) -> None:
+    if name != "present":
+        releases.package(name)
+    elif shutil.which("dh"):
+        releases.present_package()
+
+
 def prepare(needs: list[Needs]) -> None:
     """Unpacks and compiles everything now, so that no compiler runs beside a test that depends on timing."""
     builds = list(dict.fromkeys((need.suite, need.options) for need in needs if need.options is not None))
@@ -75,6 +84,10 @@ def prepare(needs: list[Needs]) -> None:
     for suite, options in builds:
         print(f"compiling for {suite} {' '.join(options)}", flush=True)
         compiler.build(suite, options)
+    for package in sorted({package for need in needs for package in need.packages}):
+        print(f"building the package: {package}", flush=True)
+        with contextlib.suppress(CannotRun):  # the class skips its tests then, and says why
+            build_package(package)
 
 
 def take_down(prefix: str) -> None:

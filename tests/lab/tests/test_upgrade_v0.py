@@ -16,6 +16,7 @@ INSTALLER = "/opt/deephaven/installer"
 class UpgradeFromV0(UpgradeCase):
     seconds = 100
     release = "0.1.0"
+    packages = (release, "present")
     lab_options = {"hosts": 5, "members": 1, **SHAPE}
 
     def test_what_is_kept(self):

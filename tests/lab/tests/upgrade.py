@@ -35,7 +35,7 @@ class UpgradeCase(LabCase):
     """The class's one test begins with `release` on every host."""
 
     release = "1.0.0"
-    setup_seconds, alone = 100, True  # it compiles two packages, unless they are in the cache
+    packages = (release, "present")
 
     @classmethod
     def setUpClass(cls):
