@@ -3,22 +3,20 @@
 tests/lab/README.md says what a class of tests may declare."""
 
 import argparse
-import concurrent.futures
-import contextlib
 import hashlib
 import os
 import pathlib
-import shutil
 import signal
 import sys
 import time
 
-from dhlab import CannotRun, Lab, LabError, compile as compiler, etcd, paths, preconditions, releases, rootfs
+from dhlab import CannotRun, Lab, LabError, paths, preconditions
 from dhlab.run import run
 
 from . import catalog, draw, report
-from .catalog import Needs, TestClass, UsageError
+from .catalog import TestClass, UsageError
 from .pool import Pool
+from .prepare import prepare
 from .record import FAILED, Record, Result
 
 TESTS = paths.LAB / "tests"
@@ -65,31 +63,6 @@ def commit() -> str:
         return "an unknown commit"
 
 
-def build_package(name: str) -> None:
-    if name != "present":
-        releases.package(name)
-    elif shutil.which("dh"):
-        releases.present_package()
-
-
-def prepare(needs: list[Needs]) -> None:
-    """Unpacks and compiles everything now, so that no compiler runs beside a test that depends on timing."""
-    builds = list(dict.fromkeys((need.suite, need.options) for need in needs if need.options is not None))
-    with concurrent.futures.ThreadPoolExecutor(2) as threads:
-        tasks = [threads.submit(rootfs.root, "build", suite) for suite in {suite for suite, _ in builds}]
-        tasks += [threads.submit(rootfs.base, suite) for suite in {need.suite for need in needs}]
-        tasks += [threads.submit(etcd.layer, version) for version in {need.etcd for need in needs if need.etcd}]
-        for task in tasks:
-            task.result()
-    for suite, options in builds:
-        print(f"compiling for {suite} {' '.join(options)}", flush=True)
-        compiler.build(suite, options)
-    for package in sorted({package for need in needs for package in need.packages}):
-        print(f"building the package: {package}", flush=True)
-        with contextlib.suppress(CannotRun):  # the class skips its tests then, and says why
-            build_package(package)
-
-
 def take_down(prefix: str) -> None:
     for lab in paths.state().glob(f"{prefix}*"):
         if not lab.name.endswith(".failed"):
@@ -101,7 +74,7 @@ def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: 
     kept = [record.results[test] for test in sorted(chosen - tests)]
     todo = draw.batches(classes, tests)
     print(f"{len(tests)} tests to run; results and logs are in {record.folder}", flush=True)
-    prepare(draw.needs_of(todo))
+    unmet = prepare(draw.needs_of(todo))
 
     began, results = time.monotonic(), {}
 
@@ -119,8 +92,12 @@ def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: 
     pool = Pool(TESTS, record, prefix, take_down, show)
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: pool.stopping.set())
-    pool.run([batch for batch in todo if batch.cls.alone], 1)
-    pool.run([batch for batch in todo if not batch.cls.alone], jobs)
+    for batch in todo:
+        if batch.cls.needs in unmet:
+            pool.fail(batch.tests, unmet[batch.cls.needs])
+    ready = [batch for batch in todo if batch.cls.needs not in unmet]
+    pool.run([batch for batch in ready if batch.cls.alone], 1)
+    pool.run([batch for batch in ready if not batch.cls.alone], jobs)
 
     ended = list(results.values())
     failed = [result for result in ended if result.outcome == FAILED]

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from .draw import Batch
 from .record import FAILED, Record, Result
@@ -97,11 +97,13 @@ class Pool:
         """Blames the test that was due. The cause is in the newest log, an earlier test's if this one never began."""
         logs = [self.record.log(test) for test in batch.tests if self.record.log(test).exists()]
         said = logs[-1].read_text(errors="replace").splitlines()[-15:]
-        test = waiting[0] if waiting else batch.tests[-1]
-        detail = "\n".join([*said, problem])
-        with open(self.record.log(test), "a", encoding="utf-8") as log:
-            print(f"\n==== failed: {detail}", file=log)
-        self.note(Result(test, FAILED, detail=detail))
+        self.fail(waiting[:1] or batch.tests[-1:], "\n".join([*said, problem]))
+
+    def fail(self, tests: Sequence[str], detail: str) -> None:
+        for test in tests:
+            with open(self.record.log(test), "a", encoding="utf-8") as log:
+                print(f"\n==== failed: {detail}", file=log)
+            self.note(Result(test, FAILED, detail=detail))
 
     def note(self, result: Result) -> None:
         self.record.add(result)
