@@ -249,7 +249,7 @@ int package_archive_read_file(const char *path, PackageArchive **ret, char **ret
 
         r = read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &packed, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
         r = package_archive_read(packed, size, ret, reterr);
         explicit_bzero(packed, size);
         return r < 0 ? fail_prefix(reterr, r, "%s", path) : 0;

@@ -235,7 +235,7 @@ static int replace_package(const Call *c, Update *u, const char *own, char **ret
 
         r = read_file(delivered, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", delivered, strerror(-r));
+                return fail_to_read(reterr, r, delivered, PACKAGE_SIZE_MAX);
         r = read_file(own, PACKAGE_SIZE_MAX, /* follow= */ false, &present, &present_size);
         if (r < 0 || present_size != size || memcmp(present, data, size) != 0)
                 r = replace_file_durable(own, data, size);

@@ -29,7 +29,7 @@ static int edit_trusted(const Stage *s, const char *path, const TrustEdit *edit,
                 return fail_prefix(reterr, r, "trusted-ca-file of %s", DH_ETCD_CONFIG);
         r = read_file(copy, PEM_SIZE_MAX, /* follow= */ false, &text, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, PEM_SIZE_MAX);
         if (strlen(text) != size)
                 return fail(reterr, -EBADMSG, "%s is not a PEM text", path);
 

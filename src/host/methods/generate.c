@@ -45,7 +45,7 @@ static int read_vouched(Certificates *ret, char **reterr) {
                 return 0;
         r = read_file(config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &text, NULL);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", config->etcd_ca_file, strerror(-r));
+                return fail_to_read(reterr, r, config->etcd_ca_file, PEM_SIZE_MAX);
         return certificates_parse(text, ret, reterr);
 }
 
@@ -127,7 +127,7 @@ static int keep_package(const Call *c, const char *made, char **reterr) {
                 return -ENOMEM;
         r = read_file(made, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", made, strerror(-r));
+                return fail_to_read(reterr, r, made, PACKAGE_SIZE_MAX);
         r = mkdir_durable(folder, 0700);
         if (r >= 0)
                 r = write_file_durable(path, data, size, 0600, (uid_t) -1, (gid_t) -1);

@@ -24,7 +24,7 @@ static int deliver(Work *w, Host *h, char **reterr) {
 
         r = path ? read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size) : -ENOMEM;
         if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
         r = digest_bytes(data, size, digest);
         if (r >= 0)
                 r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);

@@ -32,7 +32,7 @@ static int add_trusted(const Work *w, const Certificates *more, char **reterr) {
                 return -ENOMEM;
         r = read_file(path, PEM_SIZE_MAX, /* follow= */ false, &old, NULL);
         if (r < 0 && r != -ENOENT)
-                return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
+                return fail_to_read(reterr, r, path, PEM_SIZE_MAX);
         r = certificates_parse(old, &all, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", path);
@@ -86,7 +86,7 @@ int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
         if (w->config->etcd_ca_file) {
                 r = read_file(w->config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &configured, NULL);
                 if (r < 0)
-                        return fail(reterr, r, "%s cannot be read: %s", w->config->etcd_ca_file, strerror(-r));
+                        return fail_to_read(reterr, r, w->config->etcd_ca_file, PEM_SIZE_MAX);
                 r = certificates_parse(configured, &list, reterr);
                 if (r < 0)
                         return fail_prefix(reterr, r, "%s", w->config->etcd_ca_file);
