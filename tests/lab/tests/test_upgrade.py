@@ -3,7 +3,7 @@
 
 import unittest
 
-from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, address, members, states
+from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, address, fingerprint, members, states
 from upgrade import SHAPE, UpgradeCase
 
 SETTINGS = "/etc/dhetcd/dhetcd.conf"
@@ -42,7 +42,7 @@ class Upgrade(UpgradeCase):
         self.ok("recover", stuck)
         self.assert_voters(3)
         self.assert_configs(3)
-        self.assertEqual(self.ask("schedule"), [], "a schedule ends when its node is added")
+        self.wait_until_unscheduled()
         self.ok("rollback", "--yes", stuck)
         self.assert_voters(2)
         self.ok("rollback", "--yes", added)
@@ -80,13 +80,17 @@ class UpgradeInRollback(UpgradeCase):
         self.ok("schedule", "--no-check", address(2), "--on=2098-01-01", "--move-data-aside")
         self.upgrade("dh1")
         self.ok("recover", stuck, expect=ROLLED_BACK)
-        self.assert_unchanged(before, list_before)
+        self.assertEqual(members(self.lab), list_before)
+        for host, state in states(self.lab).items():
+            self.assertEqual(fingerprint.undone(before[host], state), [], host)
 
         self.upgrade("dh2")
         job = self.run_schedule(2)
         self.assertEqual((job["state"], job["nodes"], job["options"]["move-data-aside"]),
                          ("succeeded", [address(2)], True))
         self.assert_voters(2)
+        self.wait_until_unscheduled()
+        self.assert_nothing_left()
 
 
 class MixedCase(UpgradeCase):

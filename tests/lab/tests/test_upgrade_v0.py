@@ -35,7 +35,7 @@ class UpgradeFromV0(UpgradeCase):
         self.check_methods(install)
         self.check_policy()
 
-        self.assertEqual([(s["nodes"], s["on"]) for s in self.ask("schedule")], [])
+        self.wait_until_unscheduled()
         self.assertEqual(self.listed()[added], "succeeded", "it is not pruned")
         for host in ("dh2", "dh3", "dh4"):
             self.lab.cut_power(host)

@@ -91,6 +91,10 @@ class UpgradeCase(LabCase):
         self.dhetcd("watch", job)
         return self.ask("show", job)
 
+    def wait_until_unscheduled(self):
+        """A schedule is removed soon after its node was added."""
+        self.wait("no schedule is left", lambda: self.ask("schedule") == [])
+
     def call(self, method, *arguments):
         """Returns the first value of a method's answer."""
         said = self.lab.exec("dh1", [*BUSCTL, method, *arguments], timeout=200).stdout
