@@ -233,8 +233,14 @@ void client_folders_add_obstacles(json_t *list) {
                 for (size_t i = 0; i < ELEMENTSOF(files) && found < OBSTACLES_MAX && **name != '.'; i++) {
                         _cleanup_free_ char *path = format("%s/%s/%s", DH_CLIENT_DIR, *name, files[i]);
                         _cleanup_free_ char *target = NULL, *why = NULL;
+                        struct stat st;
+                        int r;
 
-                        if (!path || access(path, F_OK) < 0 || find_target(&host, of_member, path, &target, &why) >= 0)
+                        /* A target in /tmp or /home may be hidden by the sandbox, so only the link has to exist. */
+                        if (!path || lstat(path, &st) < 0)
+                                continue;
+                        r = find_target(&host, of_member, path, &target, &why);
+                        if (r >= 0 || r == -ENOENT)
                                 continue;
                         if (!why || (is_cacert_name(files[i]) && may_need_no_edit(&host, of_member, path)))
                                 continue;
