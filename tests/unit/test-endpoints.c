@@ -59,6 +59,7 @@ static void test_remove(void **state) {
         expect(request, false, A "\n" B "\n" C "\n", A "\n" C "\n");
         expect(request, false, B "\r\n" A "\r\n", A "\r\n");
         expect(request, false, A "," B "\n", A "\n");
+        expect(request, false, "\xef\xbb\xbf" B "\n" A "\n", "\xef\xbb\xbf" A "\n");
         expect(request, false, A "," B "," B, A);
         expect(request, false, "dh2:2379\nDH2.site.invalid:1\ndh2.other.invalid:2379\n", "dh2.other.invalid:2379\n");
         expect(request, false, "https://balancer.invalid:443\n" B "\n", "https://balancer.invalid:443\n");

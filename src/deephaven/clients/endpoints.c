@@ -8,6 +8,7 @@
 
 #define BLANKS " \t\r"
 #define SEPARATORS ",\n" BLANKS
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define SCHEME "https://"
 
 /* An entry, as offsets into the text. */
@@ -17,8 +18,11 @@ typedef struct Entry {
 
 /* Moves to the entry behind *e; begin with an empty one. */
 static bool next_entry(const char *text, Entry *e) {
-        size_t at = e->end + strspn(text + e->end, SEPARATORS);
+        size_t at = e->end;
 
+        if (at == 0 && strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
+                at = strlen(BYTE_ORDER_MARK);
+        at += strspn(text + at, SEPARATORS);
         while (text[at] == '#') {
                 at += strcspn(text + at, "\n");
                 at += strspn(text + at, SEPARATORS);

@@ -56,7 +56,9 @@ static int update_prepare(const Call *c, const json_t *request, Update *u, char 
         _cleanup_free_ char *path = NULL;
         int r;
 
-        u->renew = json_is_true(json_object_get(request, "renew"));
+        /* dhetcd 1.0 names the members that stay in "clients", and not the one that it replaces. */
+        u->renew = json_is_true(json_object_get(request, "renew")) ||
+                   (json_object_get(request, "clients") && !json_object_get(request, "members"));
         u->check = json_is_true(json_object_get(request, "check"));
         r = membership_parse(request, &u->membership, reterr);
         if (r < 0)

@@ -2,6 +2,7 @@
 """Two kinds of trust, and the site's own client files: every shape of TLS works without a setting."""
 
 import json
+import os
 import random
 import re
 import unittest
@@ -207,13 +208,13 @@ class SiteFiles(OwnLabCase):
 
 
 class Drawn(OwnLabCase):
-    """A combination of all switches, drawn by the seed of the run."""
+    """A combination of all switches, drawn by $DHETCD_SEED, or else by the commit's seed."""
 
     seconds = 150
     FIXED = ("authority", "writes", "root_client")  # other values are refused, or need a setting
 
     def test_add_replace_remove(self):
-        seed = int(run.run([str(LAB.parent / "seed")]).stdout)
+        seed = int(os.environ.get("DHETCD_SEED") or run.run([str(LAB.parent / "seed")]).stdout)
         draw = random.Random(seed)
         chosen = {name: draw.choice(one[0]) for name, one in switches.SWITCHES.items() if name not in self.FIXED}
         print(f"seed {seed}: {chosen}", flush=True)
