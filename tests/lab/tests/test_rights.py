@@ -21,7 +21,7 @@ ARGUMENTS = {
     "AddNodes": ["1", address(2), "0", "0"], "Install": ["/opt", "0", "0"], "Grow": ["/opt", "1", address(2), "0", "0"],
     "Schedule": ["1", address(2), "0", "0", NEVER, ""],
     **dict.fromkeys(("Unschedule", "AddScheduled"), [address(4)]), "RollbackJob": ["JOB", "false"],
-    **dict.fromkeys(("CancelJob", "TakeOver", "GetJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
+    **dict.fromkeys(("CancelJob", "TakeOver", "GetJob", "SettleJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
 }
 
 
