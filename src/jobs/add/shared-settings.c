@@ -53,6 +53,6 @@ int settings_announce(Work *w, char **reterr) {
         list = strv_join(lines, ", ");
         if (!list)
                 return -ENOMEM;
-        work_event(w, EVENT_WARNING, LOG_NOTICE, source, "The new node takes over from the members: %s", list);
+        work_event(w, EVENT_WARNING, LOG_INFO, source, "The new node takes over from the members: %s", list);
         return 0;
 }

@@ -453,7 +453,9 @@ class See(LabCase):
         ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.* took \d\S+|skipped: .*)$", "\n".join(messages), re.M)
         self.assertEqual(ends, [str(n) for n in range(1, 16)])
         notices = [e["MESSAGE"] for e in entries if int(e["PRIORITY"]) <= 5]
-        self.assertLessEqual(len(notices), 3, notices)
+        left = [text for text in notices if text.startswith("Left to do: ")]
+        self.assertEqual(len(left), len(self.look_json("show", self.newest())["left"]))
+        self.assertLessEqual(len(notices) - len(left), 3, notices)
         self.assertIn("requested by", notices[0])
         self.assertIn("is done", notices[-1])
 
