@@ -98,6 +98,7 @@ static int put_back(const KeptFile *f) {
         _cleanup_free_ char *present = NULL;
         struct stat st;
 
+        /* The link need not be durable: it is in the copies, of which a snapshot is taken next. */
         if (f->link) {
                 if ((unlink(f->at) < 0 && errno != ENOENT) || symlink(f->link, f->at) < 0 ||
                     lchown(f->at, f->st.st_uid, f->st.st_gid) < 0)
