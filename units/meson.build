@@ -40,6 +40,7 @@ foreach prefix_of_name, files : {
   'host' : ['sandbox.conf', 'host.conf'],
   'users' : ['sandbox.conf', 'stranger.conf'],
   'connect' : ['sandbox.conf', 'stranger.conf'],
+  'survey' : ['sandbox.conf', 'survey.conf'],
   'etcd' : ['sandbox.conf', 'etcd-user.conf'],
   'exec' : ['vendor.conf'],
 }

@@ -33,16 +33,19 @@ journal names it.
 # THE STEPS
 
 *preflight*: nothing on the page
-	Checks the cluster and all hosts, and reports all that is wrong at once: members healthy and of one version, no alarm, no learner,
-	the database well below its quota, one peer URL with an address for each; the new hosts reachable, with dhetcd and the vendor's
-	scripts, without data of etcd, *dh-etcd* not masked; clocks, disks, files that cannot be replaced; no HTTPS_PROXY between members; port
-	2380 open between new hosts and members in both directions, and port 2379 from the job's host. Undo: nothing was changed.
+	Runs the checks of *dhetcd-doctor*(1), and refuses the job for: a member that is not healthy, has other data or another minor version,
+	or has not one peer URL with an address; an alarm, a learner, a database near its quota, a second cluster; a new host that is unreachable,
+	lacks dhetcd or the vendor's scripts, has data of etcd or another minor version; a masked *dh-etcd*, a wrong clock, too little room,
+	files that cannot be replaced, HTTPS_PROXY between members. Full-sized packets must pass port 2380 between new hosts and all other
+	nodes in both directions, and port 2379 from the job's host; a temporary listener stands in for etcd on a new host. Clients and peers that
+	do not work now are a warning, and become the job's baseline. Undo: nothing was changed.
 
 *lock*: nothing on the page
 	Locks every host for this job, and takes its first snapshot. Undo: each host is unlocked as soon as it is as it was before.
 
 *backup*: "an etcd backup is strongly recommended"
-	Saves a snapshot of etcd's data in the job's directory and verifies its SHA-256. Where no member answers, or the connection is
+	Saves a snapshot of etcd's data in the job's directory and verifies its SHA-256. It never comes from a member whose data differs from the
+	majority's, and it is refused if it would take the room that this host's etcd needs. Where no member answers, or the connection is
 	lost, it is tried again for 15 seconds. The snapshot is kept, also after an undo.
 
 *generate*: "config_generator.sh --self-signed --servers …", "replace the newly generated passwords in the archive with the previously existing ones"
@@ -83,7 +86,11 @@ journal names it.
 	changed.
 
 *promote*: "etcdctl.sh member promote ID"
-	Of the last node it is *the point of no return*: what fails from here on is tried again, not undone. Undo, where the promotion was
+	First comes *the gate*: the same checks, with the running learner. Every host tries its client folders as *finish* will leave them, and
+	every pair of future voters its peer ports and certificates. The new node must have the members' settings and minor version. A finding
+	that the baseline does not have, and that lasts 10 seconds, rolls the job back; so does one that cannot be checked.
+
+	The promotion of the last node is *the point of no return*: what fails from here on is tried again, not undone. Undo, where the promotion was
 	asked for and did not take effect: the learner is removed at once, so that it cannot take effect later. Undo of an earlier node's: it
 	hands over what it leads, and leaves the member list while it is alive.
 
@@ -95,7 +102,8 @@ journal names it.
 	Only with *--restart=always*, since it changes nothing: one member at a time, the leader last.
 
 *verify*: "Checking the status of the cluster"
-	Members, health, no alarm, the same data on all voters, a key that was there before the job.
+	Members, health, no alarm, a key that was there before the job; then the checks once more, with the hosts' real files. If the job has
+	broken clients or peers, or the voters' data differs, and that lasts 15 seconds, the hosts are unlocked and the job has *failed*.
 
 *unlock*: nothing on the page
 	A host that was left out and has returned meanwhile gets the *finish* that it missed.
@@ -117,7 +125,7 @@ are members by then stay members. Where a later step fails, the nodes are taken 
 
 *dhetcd remove* checks that the others are a healthy quorum (*remove-probe*), locks every host that answers (*remove-lock*), and saves a
 snapshot of etcd's data (*backup*). *remove-member*: "etcdctl.sh member remove ID" is the point of no return. *remove-stop* stops and disables etcd on its host
-and moves its data aside; *finish* and *unlock* are those of an addition, and *remove-verify* asks for the same quorum as before. That host holds up
+and moves its data aside; *finish* and *unlock* are those of an addition, and *remove-verify* asks for the same quorum as before, and for clients that still work. That host holds up
 nothing when it becomes unreachable meanwhile.
 
 # REPLACING A MEMBER

@@ -12,6 +12,8 @@ dhetcd-worker, dhetcd.slice - does a job
 
 /usr/libexec/dhetcd/dhetcd-worker probe _REQUEST_
 
+/usr/libexec/dhetcd/dhetcd-worker checks
+
 /usr/libexec/dhetcd/dhetcd-worker elect _CLUSTER-ID_ _MEMBER-ID_
 
 /usr/libexec/dhetcd/dhetcd-worker terminal _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
@@ -47,6 +49,9 @@ is refused for good, nor while this host shuts down.
 *probe*
 	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
 	doctor*. _REQUEST_ is JSON; the answer is a line of JSON on standard output.
+
+*checks*
+	Prints the ID and the severity of each finding of *dhetcd-doctor*(1).
 
 *elect*
 	The main process of *dhetcd-etcd-election.service*: tells this host's etcd to start an election, again and again until the unit is

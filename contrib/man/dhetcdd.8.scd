@@ -29,9 +29,13 @@ each call, in a sandboxed transient unit:
 	One of the vendor's scripts, started by it. What these can write, and how files are replaced, is in *dhetcd-steps*(7).
 	Where systemd cannot set up its mounts, the script is not run.
 
+*dhetcd-survey-*_PID_*.service*
+	Tries the client folders and the peer ports for the checks of *dhetcd-doctor*(1), in a sandbox that can write nothing. Each client
+	folder is read and tried as its owner, and the peer ports as the user _etcd_. On a new node it listens on both ports of etcd for up to
+	7 seconds during the preflight.
+
 *dhetcd-connect-*_PID_*.service*
-	Of a job's *preflight*, in a sandbox that can write nothing. It tries a TCP connection to the etcd ports of other nodes for 5 seconds
-	at most, and sends nothing.
+	Of the *preflight* of a host with dhetcd 1.0. It tries a TCP connection to the etcd ports of other nodes, and sends nothing.
 
 *dhetcd-etcd-election.service*
 	Runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in

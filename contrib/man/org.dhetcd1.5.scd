@@ -49,7 +49,8 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 
 *Probe*() → (_s_ json)
 	The members of the cluster and their status, as *dhetcd --json=short cluster* prints them, below *cluster*; or *error*, where
-	this host has no etcd root client. Nothing is changed: a worker in a sandbox that can write nothing asks.
+	this host has no etcd root client. It also has etcd's *cluster_id*, the *fault_tolerance* of the voters that are connected to each other,
+	and the *foreign_endpoints* of the root client, at which another cluster answers. Nothing is changed: a worker in a sandbox that can write nothing asks.
 	polkit: *org.dhetcd1.inspect*
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
@@ -127,7 +128,8 @@ the three methods, and *receive_sender*, to all but the users of *dhetcd*.
 no more than a job, its ID alone will do. The bus itself refuses them to all but root and the group *dhetcd-ssh*, as whom
 other hosts log in. *Describe*, *Examine*, *Recall*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
 others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
-*ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Settings* gives the
+*ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Survey* tries this
+host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives the
 job that has locked this member its shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
 *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.

@@ -19,6 +19,7 @@ typedef struct HostFacts {
         const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
         const json_t *obstacles; /* why a job could not change this host's files */
         int64_t state_free_bytes;
+        bool state_with_data; /* dhetcd's state is on the file system of etcd's data */
         struct {
                 const char *job, *coordinator; /* NULL: this host is not locked */
         } lock;
@@ -57,7 +58,8 @@ typedef struct HostFacts {
 
         struct { /* dh-etcd, in systemd's words */
                 const char *load_state, *active_state, *sub_state, *unit_file_state, *invocation_id;
-                bool job; /* one is queued, or under way */
+                const char *program; /* that it starts */
+                bool job;            /* one is queued, or under way */
         } unit;
         struct {
                 const char *exempt; /* HTTPS_PROXY is set for dh-etcd, and NO_PROXY is this; NULL: it is not set */

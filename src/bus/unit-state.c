@@ -15,6 +15,7 @@ void unit_state_done(UnitState *s) {
         free(s->sub_state);
         free(s->unit_file_state);
         free(s->result);
+        free(s->program);
         free(s->status_text);
         strv_free(s->environment);
         *s = (UnitState){};
@@ -30,6 +31,43 @@ bool unit_has_processes(const UnitState *s) {
 }
 
 /* Reads a variant of a string or of an array; else skips it. */
+static int read_program(sd_bus_message *m, UnitState *s) {
+        int r;
+
+        r = sd_bus_message_enter_container(m, 'v', "a(sasbttttuii)");
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_enter_container(m, 'a', "(sasbttttuii)");
+        if (r < 0)
+                return r;
+
+        while ((r = sd_bus_message_enter_container(m, 'r', "sasbttttuii")) > 0) {
+                const char *path;
+
+                r = sd_bus_message_read(m, "s", &path);
+                if (r < 0)
+                        return r;
+
+                s->program = s->program ?: strdup(path);
+                r = sd_bus_message_skip(m, "asbttttuii");
+                if (r < 0)
+                        return r;
+
+                r = sd_bus_message_exit_container(m);
+                if (r < 0)
+                        return r;
+        }
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_exit_container(m);
+        if (r < 0)
+                return r;
+
+        return sd_bus_message_exit_container(m);
+}
+
 static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
         const struct {
                 const char *name;
@@ -54,6 +92,8 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 }
         if (streq(name, "ExecMainStatus"))
                 return sd_bus_message_read(m, "v", "i", &s->exec_main_status);
+        if (streq(name, "ExecStart"))
+                return read_program(m, s);
         if (streq(name, "Job"))
                 return sd_bus_message_read(m, "v", "(uo)", &s->job, &text);
         if (streq(name, "Environment")) {

@@ -5,15 +5,33 @@
 #include <sys/mman.h>
 
 #include "basic/error.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 
 #define ANSWER_GRACE (10 * USEC_PER_SEC)
 
+/* Returns a descriptor from which the text can be read. */
+static int open_input(const char *text) {
+        _cleanup_close_ int fd = memfd_create("input", MFD_CLOEXEC);
+        int r;
+
+        if (fd < 0)
+                return -errno;
+
+        r = write_all(fd, text, strlen(text));
+        if (r < 0)
+                return r;
+        if (lseek(fd, 0, SEEK_SET) < 0)
+                return -errno;
+
+        return TAKE_FD(fd);
+}
+
 int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-%s-%d.service", c->name, (int) getpid());
-        _cleanup_close_ int output = memfd_create(c->name, MFD_CLOEXEC);
+        _cleanup_close_ int output = memfd_create(c->name, MFD_CLOEXEC), input = -EBADF;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         UnitProperties p;
         ssize_t n;
@@ -21,12 +39,19 @@ int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **re
 
         if (!unit || output < 0)
                 return -ENOMEM;
+        if (c->input) {
+                input = open_input(c->input);
+                if (input < 0)
+                        return input;
+        }
         r = unit_properties_open(bus, unit, c->description, &p);
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "oneshot");
         unit_property(&p, "TimeoutStartUSec", "t", c->timeout);
         unit_property(&p, "StandardOutputFileDescriptor", "h", output);
+        if (c->input)
+                unit_property(&p, "StandardInputFileDescriptor", "h", input);
         unit_property_command(&p, c->argv, NULL);
         unit_property(&p, "PrivateNetwork", "b", !c->network);
         unit_property_writable(&p, NULL);

@@ -2,7 +2,8 @@
 #pragma once
 
 /* A command that changes nothing, in a transient unit. It may be somebody else's, as the vendor's dh_users is: it runs
- * as a user who owns nothing, without a capability, and can write nowhere (units/stranger.conf). */
+ * as a user who owns nothing, without a capability, and can write nowhere (units/stranger.conf). A survey has
+ * units/survey.conf instead. */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -16,6 +17,7 @@ typedef struct Command {
         const char *const *argv;
         uint64_t timeout;
         bool network;
+        const char *input; /* its standard input; NULL: none */
 } Command;
 
 /* Runs a command and stores the first size - 1 bytes of its output as a string. */

@@ -12,7 +12,7 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "disk/own-address.h"
-#include "host/methods/try-connect.h"
+#include "host/reach/try-connect.h"
 #include "request.h"
 #include "script.h"
 

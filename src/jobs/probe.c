@@ -4,9 +4,9 @@
 
 #include "basic/error.h"
 #include "forecast.h"
-#include "jobs/cluster/cluster.h"
-#include "jobs/doctor/doctor.h"
+#include "jobs/checks/check.h"
 #include "jobs/steps/steps.h"
+#include "jobs/view/gather.h"
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
 
@@ -33,8 +33,25 @@ static void warn_of_version(Work *w, const json_t *cluster) {
         size_t i;
 
         json_array_foreach (json_object_get(cluster, "members"), i, row)
-                if (json_get_string(row, "version")) /* all have the same, says the preflight */
+                if (json_get_string(row, "version")) /* all have the same minor version, says the preflight */
                         return forecast_hazards(json_get_string(row, "version"), w->reporter.warnings);
+}
+
+static int cluster_status(Work *w, json_t **ret, char **reterr) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        r = view_open(w, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_gather_cluster(w, &own, &v, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = view_cluster_to_json(&v);
+        return *ret ? 0 : -ENOMEM;
 }
 
 /* Adds the cluster and the forecast to the answer. Fails if the job would be refused. */
@@ -66,17 +83,30 @@ static int probe_job(Work *w, const json_t *request, json_t *answer) {
 }
 
 static int examine(Work *w, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *facts = NULL, *findings = NULL;
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_(view_done) View v = {};
         int r;
 
-        r = doctor_gather(w, &facts, reterr);
+        r = view_gather_installation(w, &v, reterr);
         if (r < 0)
                 return r;
-        findings = doctor_examine(facts);
-        return !findings || json_object_set(answer, "findings", findings) < 0 ||
-                               json_object_set(answer, "cluster", json_object_get(facts, "cluster")) < 0
-                       ? -ENOMEM
-                       : 0;
+
+        r = view_gather_survey(w, SURVEY_VENDOR_FILES, &v);
+        if (r < 0)
+                return r;
+
+        r = view_compare_data(w, &v);
+        if (r < 0)
+                return r;
+
+        r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        if (json_object_set_new(answer, "findings", findings_to_json(&findings)) < 0 ||
+            json_object_set_new(answer, "cluster", v.cluster.members ? view_cluster_to_json(&v) : json_null()) < 0)
+                return -ENOMEM;
+        return 0;
 }
 
 static int answer_to(Work *w, const json_t *request, json_t *answer, char **reterr) {

@@ -10,7 +10,7 @@
  * that nobody else uses. The answer is always an object:
  *
  *   {"cluster": {"members": […], …}}                             what was asked without nodes, or
- *   {"findings": […], "cluster": …}                              for {"doctor": true}, see doctor.h, or
+ *   {"findings": […], "cluster": …}                              for {"doctor": true}, see dhetcd-doctor(1), or
  *   {"error": "…"}                                               where not even the member list could be had
  *   {"cluster": …, "refused": bool, "cause": "…", "nodes": […], "hazards": […], "steps": […], …} */
 json_t *probe_run(const char *request, const char *dir, int cancel_fd);

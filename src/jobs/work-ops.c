@@ -10,6 +10,7 @@
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
 #include "jobs/remove/remove.h"
+#include "jobs/steps/verify.h"
 #include "window.h"
 #include "jobs/core/work.h"
 
@@ -139,7 +140,9 @@ static char *missing(void *world) {
         Work *w = world;
 
         left_to_do_report(w);
-        return txn_is_back(w->transaction) ? replace_missing(w) : lost_host_missing(w);
+        if (txn_is_back(w->transaction))
+                return replace_missing(w);
+        return lost_host_missing(w) ?: verify_failure(w);
 }
 
 static bool going_down(void *world) {

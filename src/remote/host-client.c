@@ -7,6 +7,7 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
+#include "bus/survey.h"
 #include "host-call.h"
 
 #define OUTPUT_LINES_MAX 500U
@@ -72,15 +73,8 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
         return ret->name ? 0 : -ENOMEM;
 }
 
-int host_try_connect(HostClient *h, char *const *urls, uint64_t timeout, char ***ret, char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(TryConnect), json_pack("{so}", "urls", json_from_strv(urls)), timeout,
-                                 &answer, reterr);
-
-        if (r >= 0)
-                r = read_string_list(h, "TryConnect", json_object_get(answer, "results"), strv_length(urls), ret,
-                                     reterr);
-        return r < 0 ? r : 0;
+int host_survey(HostClient *h, json_t *request, json_t **ret, char **reterr) {
+        return host_client_call(h, HOST_METHOD(Survey), request, SURVEY_USEC + PROCESS_GRACE, ret, reterr);
 }
 
 int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, char **reterr) {

@@ -108,9 +108,10 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
  * and from then on no other is heeded. -EREMOTEIO names what is still not as it was. */
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) _must_check_;
 
-/* TryConnect(urls) → results: for each https://ADDRESS:PORT "connected", "refused" (its kernel says that nobody
- * listens), or why it cannot be reached; within 5 s. The caller frees *ret, which has as many. */
-int host_try_connect(HostClient *h, char *const *urls, uint64_t timeout, char ***ret, char **reterr) _must_check_;
+/* Survey(…): what the host can reach, as bus/survey.h has it. `request` is taken.
+ * TryConnect(urls) → results is for callers with dhetcd 1.0: for each https://ADDRESS:PORT "connected", "refused", or
+ * why it cannot be reached. */
+int host_survey(HostClient *h, json_t *request, json_t **ret, char **reterr) _must_check_;
 
 /* Compare(job, step) → differences: what differs now: files, unit active and enabled state, presence ("absent",
  * "empty", "in-use"), owner and mode of the data directory and of its parent. *ret NULL when all is as it was. */

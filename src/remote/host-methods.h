@@ -32,6 +32,7 @@ typedef enum MethodFlags {
         X(ScriptOutput, script_output, 0)                                                                              \
         X(AdminUser, admin_user, METHOD_ADMIN)                                                                         \
         X(TryConnect, try_connect, 0)                                                                                  \
+        X(Survey, survey, 0)                                                                                           \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(Settings, settings, METHOD_LOCKED)                                                                           \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \

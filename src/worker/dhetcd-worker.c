@@ -17,6 +17,7 @@
 #include "basic/error.h"
 #include "election.h"
 #include "terminal.h"
+#include "jobs/checks/check.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/probe.h"
@@ -252,6 +253,14 @@ static int probe_and_print(const char *request, int cancel_fd) {
         return EXIT_SUCCEEDED;
 }
 
+/* Prints "ID SEVERITY" for each row of the table that the doctor runs. */
+static int list_checks(void) {
+        for (const Check *check = checks; check < checks + n_checks; check++)
+                if (check->at[MOMENT_DOCTOR] != EFFECT_IGNORE)
+                        printf("%s %s\n", check->id, check->severity);
+        return fflush(stdout) == EOF ? EXIT_FAILURE : EXIT_SUCCESS;
+}
+
 #if DHETCD_FAILPOINTS
 static int list_failpoints_of(JobKind kind, FILE *out) {
         _cleanup_(step_list_done) StepList one = {}, two = {};
@@ -302,6 +311,8 @@ int main(int argc, char *argv[]) {
         if (argc == 2 && streq(argv[1], "failpoints"))
                 return list_failpoints();
 #endif
+        if (argc == 2 && streq(argv[1], "checks"))
+                return list_checks();
         if (argc == 3 && streq(argv[1], "probe")) {
                 cancel_fd = open_cancel_fd();
                 return probe_and_print(argv[2], cancel_fd);
@@ -318,6 +329,7 @@ int main(int argc, char *argv[]) {
                 fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow JOB\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"
+                                "       dhetcd-worker checks\n"
                                 "       dhetcd-worker elect CLUSTER-ID MEMBER-ID\n"
                                 "       dhetcd-worker terminal DEVICE PROGRAM [ARGUMENT]...\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");

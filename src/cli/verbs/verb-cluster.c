@@ -34,11 +34,29 @@ static void print_causes(const json_t *members) {
         }
 }
 
+/* An older dhetcdd gives no fault tolerance. */
+static bool some_are_apart(const json_t *cluster) {
+        json_int_t spare = json_get_integer(cluster, "working_voters", 0) - json_get_integer(cluster, "quorum", 0);
+
+        return json_get_integer(cluster, "fault_tolerance", spare) < spare;
+}
+
+static void print_foreign_endpoints(const json_t *cluster) {
+        json_t *url;
+        size_t i;
+
+        json_array_foreach (json_object_get(cluster, "foreign_endpoints"), i, url) {
+                print_clean(stdout, json_string_value(url) ?: "?");
+                puts(", an endpoint of the root client, answers for another cluster; see \"dhetcd doctor\".");
+        }
+}
+
 static void print_cluster_summary(const json_t *cluster) {
         json_int_t voters = json_get_integer(cluster, "voters", 0);
         json_int_t healthy = json_get_integer(cluster, "healthy_voters", 0);
         json_int_t working = json_get_integer(cluster, "working_voters", 0);
         json_int_t quorum = json_get_integer(cluster, "quorum", 0);
+        json_int_t tolerance = json_get_integer(cluster, "fault_tolerance", working - quorum);
 
         printf("%lld of %lld voters healthy, quorum %lld: ", (long long) healthy, (long long) voters,
                (long long) quorum);
@@ -51,11 +69,13 @@ static void print_cluster_summary(const json_t *cluster) {
         else if (!streq(json_get_string(cluster, "list"), "quorum"))
                 puts("a majority answers, but does not agree on a leader, or refuses this host. Check again in a few "
                      "seconds, then run \"etcdctl.sh endpoint status --cluster\".");
-        else if (working <= quorum)
+        else if (tolerance <= 0)
                 puts("it tolerates no failure.");
         else
-                printf("it tolerates %lld failure%s.\n", (long long) (working - quorum),
-                       working - quorum > 1 ? "s" : "");
+                printf("it tolerates %lld failure%s.\n", (long long) tolerance, tolerance > 1 ? "s" : "");
+        if (some_are_apart(cluster))
+                puts("Some members are not connected to each other; see \"dhetcd doctor\".");
+        print_foreign_endpoints(cluster);
         if (json_get_string(cluster, "alarms")) {
                 print_clean(stdout, json_get_string(cluster, "alarms_explained") ?: json_get_string(cluster, "alarms"));
                 puts(".");
@@ -71,6 +91,8 @@ bool cluster_is_healthy(const json_t *cluster) {
         size_t i;
 
         if (!streq(json_get_string(cluster, "list"), "quorum") || json_get_string(cluster, "alarms"))
+                return false;
+        if (some_are_apart(cluster) || json_array_size(json_object_get(cluster, "foreign_endpoints")) > 0)
                 return false;
         json_array_foreach (json_object_get(cluster, "members"), i, row)
                 if (!streq(json_get_string(row, "health"), "healthy"))

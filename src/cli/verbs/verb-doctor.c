@@ -53,13 +53,25 @@ static size_t count(const json_t *findings, bool fixable) {
         return n;
 }
 
-static void print_findings_summary(const json_t *findings) {
-        size_t n = count(findings, false), fixable = count(findings, true);
+static size_t count_unchecked(const json_t *findings) {
+        size_t i, n = 0;
+        json_t *f;
 
-        if (n == 0)
+        json_array_foreach (findings, i, f)
+                n += streq(json_get_string(f, "id"), "not-checked");
+        return n;
+}
+
+static void print_findings_summary(const json_t *findings) {
+        size_t unchecked = count_unchecked(findings), n = count(findings, false) - unchecked;
+        size_t fixable = count(findings, true);
+
+        if (n == 0 && unchecked == 0)
                 puts("Nothing is wrong.");
-        else
+        if (n > 0)
                 printf("%zu thing%s wrong.\n", n, n == 1 ? " is" : "s are");
+        if (unchecked > 0)
+                printf("%zu thing%s could not be checked.\n", unchecked, unchecked == 1 ? "" : "s");
         if (fixable > 0)
                 printf("\"dhetcd doctor --fix\" fixes %zu of them, as one job that is rolled back if it fails.\n",
                        fixable);

@@ -238,6 +238,12 @@ static int add_data_entry(int fd, const char *path, const struct stat *st, void 
         return 0;
 }
 
+static bool is_beside_state(const char *path) {
+        struct stat state, other;
+
+        return path && stat(DHETCD_STATE_DIR, &state) >= 0 && stat(path, &other) >= 0 && state.st_dev == other.st_dev;
+}
+
 static void add_data_directory(json_t *facts, const ConfigYaml *c) {
         const char *path = c ? c->data_dir : NULL;
         DataDirectoryState state = DATA_DIRECTORY_ABSENT;
@@ -254,6 +260,7 @@ static void add_data_directory(json_t *facts, const ConfigYaml *c) {
         FACT(facts, data_directory.link, string_or_null(content.link));
         FACT(facts, data_directory.used_bytes, json_integer((json_int_t) content.bytes));
         FACT(facts, data_directory.free_bytes, free_bytes(path ?: DH_ETCD_DATA_PARENT));
+        FACT(facts, state_with_data, json_boolean(c && (is_beside_state(path) || is_beside_state(c->wal_dir))));
         free(content.link);
 }
 
@@ -425,6 +432,7 @@ static void add_unit(json_t *facts, const UnitState *u) {
         FACT(facts, unit.sub_state, json_string(u->sub_state));
         FACT(facts, unit.unit_file_state, json_string(u->unit_file_state));
         FACT(facts, unit.invocation_id, json_string(u->invocation_id));
+        FACT(facts, unit.program, string_or_null(u->program));
         FACT(facts, unit.job, json_boolean(u->job != 0));
 }
 

@@ -5,6 +5,7 @@
  * authentication on, only the leader promotes. */
 
 #include "basic/error.h"
+#include "gate.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/steps/steps.h"
 #include "learner.h"
@@ -36,6 +37,16 @@ static int promote_happened(void *world, char **reterr) {
                 if (r > 0 && h->role != ROLE_JOINED)
                         r = 0;
         return r;
+}
+
+static int promote_check(void *world, char **reterr) {
+        int r;
+
+        r = gate_pass(world, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 static int promote_once(Work *w, char **reterr) {
@@ -108,6 +119,7 @@ const Step step_promote = {
         .foresee = promote_foresee,
         .each_node = true,
         .point_of_no_return = true,
+        .check = promote_check,
         .apply = promote_apply,
         .prove = promote_prove,
         .happened = promote_happened,

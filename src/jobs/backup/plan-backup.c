@@ -4,56 +4,88 @@
  * no plan is written, so that nothing is asked of any host where it fails, or its worker dies. */
 
 #include "basic/error.h"
+#include "jobs/checks/judge.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/preflight/preflight.h"
 #include "jobs/steps/steps.h"
+#include "jobs/view/gather.h"
 
-/* One that does not answer is left out, and so is waited for only once. */
-static int plan_voter(Work *w, const EtcdMember *m) {
-        _cleanup_free_ char *endpoint = NULL, *why = NULL;
-        _cleanup_(etcd_status_done) EtcdStatus s = {};
-        char host[HOST_MAX];
-        uint16_t port;
-        Host *h;
-        int r = etcd_member_endpoint(m, &endpoint);
+typedef struct Listing {
+        HostFacts own;
+        View view;
+} Listing;
 
-        if (r < 0 || !endpoint || !m->peer_urls || host_from_url(m->peer_urls[0], host, &port) < 0)
-                return r;
-        r = etcd_status(w->etcd, endpoint, ETCD_TIMEOUT, &s, &why);
-        if (r == -ECANCELED)
-                return r;
-        if (r < 0) {
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
-                           error_text(why, r));
-                return 0;
-        }
-        if (s.db_size > w->db_size)
-                w->db_size = s.db_size;
-        return work_add_host(w, host, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
+static void listing_done(Listing *listing) {
+        host_facts_done(&listing->own);
+        view_done(&listing->view);
 }
 
-static int plan_voters(Work *w, void *userdata, char **reterr) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        int r = preflight_members(w, &members, reterr);
+static int list_members(Work *w, void *userdata, char **reterr) {
+        Listing *listing = userdata;
 
-        for (size_t i = 0; r >= 0 && i < members->n; i++)
-                if (!members->items[i].learner)
-                        r = plan_voter(w, members->items + i);
-        return r;
+        return view_list_members(w, &listing->own, /* need_quorum= */ true, &listing->view, reterr);
+}
+
+/* A voter that does not answer becomes a lost host, and so is waited for only once. */
+static int plan_voters(Work *w, const View *v) {
+        unsigned number = 0;
+
+        FOREACH_VIEW_MEMBER(m, v) {
+                char host[HOST_MAX];
+                uint16_t port;
+                Host *h;
+                int r;
+
+                if (m->learner || !m->endpoint || !m->peer_url || host_from_url(m->peer_url, host, &port) < 0)
+                        continue;
+
+                r = work_add_host(w, host, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
+                if (r < 0)
+                        return r;
+
+                host_set_lost(h, m->health <= MEMBER_OTHER);
+                if (!member_answers(m))
+                        work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
+                                   m->error);
+        }
+        return work_set_voters(w);
 }
 
 static int save_apply(void *world, char **reterr) {
-        _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_(listing_done) Listing listing = {};
+        View *v = &listing.view;
         Work *w = world;
-        int r = preflight_open_etcd(w, &facts, reterr);
+        int r;
 
-        if (r >= 0)
-                r = cluster_persist(w, plan_voters, NULL, reterr);
-        if (r >= 0)
-                r = work_set_voters(w);
-        if (r >= 0)
-                r = preflight_own_disk(&facts, w->db_size, reterr);
-        return r < 0 ? r : step_backup.apply(w, reterr);
+        r = view_open(w, &listing.own, reterr);
+        if (r < 0)
+                return r;
+
+        r = cluster_persist(w, list_members, &listing, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_query_members(w, v);
+        if (r < 0)
+                return r;
+
+        r = plan_voters(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_compare_data(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_add_own_facts(v, &listing.own);
+        if (r < 0)
+                return r;
+
+        r = judge(w, v, MOMENT_BACKUP, reterr);
+        if (r < 0)
+                return r;
+
+        w->db_size = view_db_size(v);
+        return step_backup.apply(w, reterr);
 }
 
 static const Step step_save = {

@@ -70,10 +70,3 @@ int alarms_find(Work *w, char **ret, char **reterr) {
         *ret = alarms_explain(alarms, s.revision, address_in_plan, w);
         return *ret ? 1 : -ENOMEM;
 }
-
-int alarms_check(Work *w, char **reterr) {
-        _cleanup_free_ char *alarms = NULL;
-        int r = alarms_find(w, &alarms, reterr);
-
-        return r > 0 ? fail(reterr, -EUCLEAN, "%s", alarms) : r;
-}

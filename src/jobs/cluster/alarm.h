@@ -14,5 +14,3 @@ char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address,
 
 /* Explains the cluster's active alarms. Returns 1 if there are any, 0 if not, or an error of etcd-client.h. */
 int alarms_find(Work *w, char **ret, char **reterr) _must_check_;
-/* Returns -EUCLEAN if an alarm is active: a job must neither start nor end with a cluster that refuses writes. */
-int alarms_check(Work *w, char **reterr) _must_check_;

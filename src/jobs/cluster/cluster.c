@@ -27,6 +27,25 @@ int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) {
         return work_retry(w, &retry, ask, userdata, reterr);
 }
 
+/* After a restore, members that were left out may run again as another cluster, with the same URLs and member IDs. */
+static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, char **reterr) {
+        if (w->roster.etcd_cluster_id == 0 || cluster_id == w->roster.etcd_cluster_id)
+                return 0;
+
+        return fail(reterr, -EUCLEAN, "%s answers for cluster %" PRIx64 " instead of %" PRIx64 "; see: dhetcd doctor",
+                    h->address, cluster_id, w->roster.etcd_cluster_id);
+}
+
+static int status_of(Work *w, const Host *h, EtcdStatus *ret, char **reterr) {
+        int r;
+
+        r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, ret, reterr);
+        if (r < 0)
+                return r;
+
+        return check_identity(w, h, ret->cluster_id, reterr);
+}
+
 int cluster_leader(Work *w, Host **ret, char **reterr) {
         _cleanup_free_ char *last = NULL;
         uint64_t leader = 0;
@@ -34,7 +53,7 @@ int cluster_leader(Work *w, Host **ret, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
                 _cleanup_free_ char *why = NULL;
-                int r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, &why);
+                int r = status_of(w, h, &s, &why);
 
                 if (r == -ECANCELED)
                         return r;
@@ -58,14 +77,23 @@ int cluster_leader(Work *w, Host **ret, char **reterr) {
 }
 
 static int members_of(Work *w, const Host *voter, EtcdMembers **ret, char **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_free_ char *alarms = NULL;
         int r;
 
         r = etcd_alarms(w->etcd, voter->client_url, ETCD_TIMEOUT, &alarms, reterr);
-        if (r >= 0)
-                r = etcd_member_list(w->etcd, voter->client_url, /* linearizable= */ true, ETCD_TIMEOUT, ret, reterr);
         if (r < 0)
                 return r;
+
+        r = etcd_member_list(w->etcd, voter->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_identity(w, voter, members->cluster_id, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(members);
         FOREACH_HOST (h, w, HOSTS_NEW) {
                 const EtcdMember *m = h->member_id != 0 ? etcd_members_find_id(*ret, h->member_id) : NULL;
 
@@ -201,7 +229,7 @@ int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin,
         /* The leader is asked first: what it had then, the other must have now. */
         r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &leader_status, reterr);
         if (r >= 0)
-                r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, reterr);
+                r = status_of(w, h, &s, reterr);
         if (r == -ECANCELED)
                 return r;
         if (r < 0)

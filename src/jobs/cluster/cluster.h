@@ -4,9 +4,9 @@
 /* What several steps ask of the etcd cluster. All errors say endpoint or host. */
 
 #include "jobs/core/retry.h"
+#include "jobs/view/view.h"
 
 #define CAUGHT_UP_MARGIN 10U /* entries: what a healthy voter may lag under load between two questions */
-#define VOTER_LAG_MAX 1000U  /* entries a voter may be behind and still be called healthy */
 
 /* Returns whether the error may be transient: no leader, no connection, or a timeout. */
 bool cluster_may_pass(int error);
@@ -75,6 +75,3 @@ int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, c
 
 /* MoveLeader to another voter that is in quorum; nothing where there is none. */
 int cluster_hand_over(Work *w, Host *leader, char **reterr) _must_check_;
-
-/* Returns {"members": […], …} in *ret, which the caller frees. It needs no plan and no quorum. */
-int cluster_status(Work *w, json_t **ret, char **reterr) _must_check_;

@@ -48,25 +48,3 @@ int data_check(Work *w, char **reterr) {
         }
         return 0;
 }
-
-int data_check_quota(Work *w, char **reterr) {
-        FOREACH_HOST (h, w, HOSTS_VOTERS) {
-                _cleanup_free_ char *why = NULL;
-                EtcdMetrics metrics = {};
-                int r = etcd_metrics(w->etcd, h->client_url, ETCD_TIMEOUT, &metrics, &why);
-                uint64_t quota = metrics.quota, size = metrics.size;
-
-                if (r == -EPROTO || r == -ENODATA) /* it has its metrics elsewhere; an alarm will show it */
-                        continue;
-                if (r < 0)
-                        return fail(reterr, r, "%s", error_text(why, r));
-                if (quota > 0 && size > quota / 10 * 9)
-                        return fail(
-                                reterr, -ENOSPC,
-                                "%s: the database has %" PRIu64 " MiB, and etcd refuses all writes at %" PRIu64
-                                " MiB. Make room with etcdctl.sh compact and defrag, or raise quota-backend-bytes in "
-                                "%s on every member and restart them one at a time",
-                                h->address, size >> 20, quota >> 20, DH_ETCD_CONFIG);
-        }
-        return 0;
-}

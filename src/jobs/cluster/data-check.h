@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Proof that the cluster still has the data it had before the job, and room for more. */
+/* Proof that the cluster still has the data it had before the job. */
 
 #include "jobs/core/work.h"
 
@@ -9,6 +9,3 @@
 int data_remember(Work *w, char **reterr) _must_check_;
 /* Checks that every voter still has the remembered key, if any. Returns -EUCLEAN, naming the voter that lacks it. */
 int data_check(Work *w, char **reterr) _must_check_;
-
-/* Returns -ENOSPC, with advice, unless every voter's database is below nine tenths of its quota. */
-int data_check_quota(Work *w, char **reterr) _must_check_;

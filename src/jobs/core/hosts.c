@@ -108,7 +108,8 @@ void relay_scripts(Work *w) {
 typedef struct Thread {
         Work *w;
         Host *host;
-        HostWork work;
+        HostQuery query;
+        void *userdata;
         pthread_t id;
         bool runs;
         int r;
@@ -118,20 +119,21 @@ typedef struct Thread {
 static void *run_host_thread(void *userdata) {
         Thread *t = userdata;
 
-        t->r = t->work(t->w, t->host, &t->why);
+        t->r = t->query(t->w, t->host, t->userdata, &t->why);
         return NULL;
 }
 
-int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
-        _cleanup_free_ Thread *threads = calloc(w->roster.n_hosts + 1, sizeof(Thread));
+/* Returns the threads that have ended, followed by one without a host; NULL on OOM. */
+static Thread *run_threads(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery query, void *userdata) {
+        Thread *threads = calloc(w->roster.n_hosts + 1, sizeof(Thread));
         size_t n = 0;
-        int result = 0;
 
         if (!threads)
-                return -ENOMEM;
+                return NULL;
+
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (!wanted || wanted(w, h))
-                        threads[n++] = (Thread){ .w = w, .host = h, .work = work };
+                        threads[n++] = (Thread){ .w = w, .host = h, .query = query, .userdata = userdata };
         for (size_t i = 1; i < n; i++)
                 threads[i].runs = pthread_create(&threads[i].id, NULL, run_host_thread, threads + i) == 0;
         for (size_t i = 0; i < n; i++)
@@ -139,16 +141,46 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
                         (void) pthread_join(threads[i].id, NULL);
                 else
                         (void) run_host_thread(threads + i); /* the first, and what there was no thread for */
-        for (size_t i = 0; i < n; i++) {
-                Host *h = threads[i].host;
-                const char *why = error_text(threads[i].why, threads[i].r);
+        return threads;
+}
+
+int query_hosts(Work *w, HostQuery query, void *userdata) {
+        _cleanup_free_ Thread *threads = run_threads(w, NULL, query, userdata);
+        int result = 0;
+
+        if (!threads)
+                return -ENOMEM;
+
+        for (Thread *t = threads; t->host; t++) {
+                RET_GATHER(result, t->r);
+                free(t->why);
+        }
+        return result;
+}
+
+static int run_host_work(Work *w, Host *h, void *userdata, char **reterr) {
+        const HostWork *work = userdata;
+
+        return (*work)(w, h, reterr);
+}
+
+int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
+        _cleanup_free_ Thread *threads = run_threads(w, wanted, run_host_work, &work);
+        int result = 0;
+
+        if (!threads)
+                return -ENOMEM;
+
+        for (Thread *t = threads; t->host; t++) {
+                const char *why = error_text(t->why, t->r);
+                Host *h = t->host;
 
                 if (!host_is_lost(h))
-                        h->reach = !h->this_host && host_is_unreachable(threads[i].r) ? REACH_SILENT : REACH_ANSWERS;
+                        h->reach = !h->this_host && host_is_unreachable(t->r) ? REACH_SILENT : REACH_ANSWERS;
                 if (h->reach == REACH_SILENT && h->role == ROLE_LEFT) /* what has left the cluster holds up no job */
-                        threads[i].r = lost_host_leave_out(w, h, why, NULL);
-                result = fail_also(reterr, result, threads[i].r, why);
-                free(threads[i].why);
+                        t->r = lost_host_leave_out(w, h, why, NULL);
+                result = fail_also(reterr, result, t->r, why);
+                free(t->why);
         }
         return result;
 }

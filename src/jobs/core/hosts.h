@@ -16,6 +16,10 @@ typedef int (*HostWork)(Work *w, Host *h, char **reterr);
  * hosts is returned, with the texts of all, once all have ended. */
 int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) _must_check_;
 
+/* The same for questions: all hosts are asked, and their reach in the roster stays as it is. */
+typedef int (*HostQuery)(Work *w, Host *h, void *userdata, char **reterr);
+int query_hosts(Work *w, HostQuery query, void *userdata) _must_check_;
+
 /* Refreshes h->facts. */
 int describe_host(Work *w, Host *h, char **reterr) _must_check_;
 

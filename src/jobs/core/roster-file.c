@@ -20,8 +20,9 @@ static json_t *plan_to_json(const Work *w) {
         _cleanup_json_ json_t *plan = NULL;
         json_t *hosts = json_array();
 
-        plan = json_pack("{ss sI so}", "cluster_id", w->roster.cluster_id, "election_timeout_usec",
-                         (json_int_t) roster_election_timeout(&w->roster), "hosts", hosts);
+        plan = json_pack("{ss sI sO* so}", "cluster_id", w->roster.cluster_id, "election_timeout_usec",
+                         (json_int_t) roster_election_timeout(&w->roster), "baseline", w->roster.baseline, "hosts",
+                         hosts);
         if (!plan)
                 return NULL;
         FOREACH_HOST (h, w, HOSTS_ALL)
@@ -118,6 +119,7 @@ int work_load_plan(Work *w, char **reterr) {
         w->roster.cluster_id = strdup(json_get_string(plan, "cluster_id"));
         if (!w->roster.cluster_id)
                 return -ENOMEM;
+        w->roster.baseline = json_incref(json_object_get(plan, "baseline"));
         w->roster.saved_election_usec = (uint64_t) json_get_integer(plan, "election_timeout_usec", 0);
         json_array_foreach (json_object_get(plan, "hosts"), i, entry) {
                 r = host_from_json(w, entry);

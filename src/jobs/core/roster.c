@@ -15,7 +15,6 @@ static void host_done(Host *h) {
         free(h->peer_url);
         free(h->client_url);
         host_facts_done(&h->facts);
-        free(h->admin.name);
         free(h->hostname);
         json_decref(h->changes);
         json_decref(h->relayed);
@@ -26,6 +25,7 @@ void roster_done(Roster *roster) {
                 host_done(roster->hosts + i);
         free(roster->hosts);
         free(roster->cluster_id);
+        json_decref(roster->baseline);
         *roster = (Roster){};
 }
 

@@ -43,11 +43,11 @@ typedef struct Host {
         HostRole role;
         HostReach reach;
         HostHold hold;
+        bool diverged;                /* its member's data differs from that of the majority */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */
-        HostAdmin admin;
-        char *hostname;  /* as it said when the plan was made; or NULL */
-        json_t *changes; /* of its files, once the job is done; owned */
+        char *hostname;               /* as it said when the plan was made; or NULL */
+        json_t *changes;              /* of its files, once the job is done; owned */
         json_t *relayed; /* the units of scripts there whose output this host's journal has; NULL: not known; owned */
         HostClient *client; /* owned */
 } Host;
@@ -57,6 +57,8 @@ typedef struct Roster {
         Host *hosts;      /* members and the job's nodes by node number, then this host where it is no node */
         size_t n_hosts;
         uint64_t saved_election_usec; /* as plan.json has it, for a recovery, which has no facts of the hosts */
+        uint64_t etcd_cluster_id;     /* 0: not known, as in a recovery */
+        json_t *baseline; /* the findings of the preflight (jobs/checks/check.h); NULL: it ran no such checks */
 } Roster;
 
 void roster_done(Roster *roster);

@@ -7,7 +7,7 @@
 #include "basic/files/json-file.h"
 #include "basic/files/untrusted-path.h"
 #include "jobs/cluster/cluster.h"
-#include "jobs/preflight/preflight.h"
+#include "jobs/view/gather.h"
 
 /* ---- the jobs of this host ---- */
 
@@ -65,7 +65,7 @@ static bool ran_installer(const json_t *job, const char *unused) {
                json_get_string(json_object_get(job, "options"), "installer-dir");
 }
 
-char *last_installer_dir(void) {
+static char *last_installer_dir(void) {
         _cleanup_json_ json_t *job = newest_job(ran_installer, NULL);
 
         return copy_or_null(json_get_string(json_object_get(job, "options"), "installer-dir"));
@@ -74,17 +74,23 @@ char *last_installer_dir(void) {
 /* ---- the members ---- */
 
 static int list_members(Work *w, EtcdMembers **ret) {
-        _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
         int r;
 
         if (w->etcd && cluster_members(w, ret, NULL) >= 0)
                 return 0;
-        if (!w->etcd) {
-                r = preflight_open_etcd(w, &facts, NULL);
-                if (r < 0)
-                        return r;
-        }
-        return preflight_members(w, ret, NULL);
+
+        r = view_open(w, &own, NULL);
+        if (r < 0)
+                return r;
+
+        r = view_list_members(w, &own, /* need_quorum= */ true, &v, NULL);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(v.cluster.list);
+        return 0;
 }
 
 int member_addresses(Work *w, char ***ret) {
@@ -116,7 +122,6 @@ int member_addresses(Work *w, char ***ret) {
 
 void cnf_status_done(CnfStatus *s) {
         cnf_nodes_free(s->nodes);
-        free(s->local_dir);
         strv_free(s->missing);
         strv_free(s->unresolved);
         strv_free(s->removed);
@@ -181,27 +186,43 @@ static int compare_nodes(CnfStatus *s, char *const *members) {
         return 0;
 }
 
+static int read_cnf(const char *path, ClusterCnf **ret) {
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        int r;
+
+        r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, NULL);
+        if (r < 0)
+                return r;
+
+        return cluster_cnf_parse(text, size, ret, NULL);
+}
+
+char *find_installer_dir(void) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        char *dir = last_installer_dir();
+
+        if (dir || read_cnf(CNF_INSTALLED, &cnf) < 0)
+                return dir;
+
+        return copy_or_null(find_local_dir(cnf));
+}
+
 int cnf_status_read(const char *path, char *const *members, CnfStatus *ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_status_done) CnfStatus s = {};
-        _cleanup_free_ char *text = NULL;
-        size_t size;
         int r;
 
         assert(path);
         assert(ret);
 
-        r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, NULL);
-        if (r < 0)
-                return r;
-        r = cluster_cnf_parse(text, size, &cnf, NULL);
+        r = read_cnf(path, &cnf);
         if (r < 0)
                 return r;
         r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &s.nodes);
         if (r < 0)
                 return r;
 
-        s.local_dir = copy_or_null(find_local_dir(cnf));
         s.has_errors = cluster_cnf_error(cnf);
         if (!s.has_errors) {
                 r = compare_nodes(&s, members);

@@ -10,7 +10,6 @@
 typedef struct CnfStatus {
         CnfNodes *nodes;
         bool has_errors; /* the lists below are empty then */
-        char *local_dir; /* DH_LOCAL_DIR, the installer's folder on the installation host; or NULL */
 
         char **missing;    /* members that are not etcd nodes of the file */
         char **unresolved; /* etcd nodes whose names do not resolve, as long as one may be a missing member */
@@ -33,8 +32,10 @@ const char *cnf_node_label(const CnfNode *node);
 /* The addresses in etcd's member list now. Connects to etcd if the job has not done so. */
 int member_addresses(Work *w, char ***ret) _must_check_;
 
-/* The folder from which a job of this host ran the installer last, or NULL. Caller frees. */
-char *last_installer_dir(void);
+/* The folder from which a job of this host ran the installer last, else DH_LOCAL_DIR of the installed cluster.cnf; or
+ * NULL.
+ * Caller frees. */
+char *find_installer_dir(void);
 
 /* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
 char *cnf_command(const char *verb, const char *dir, char *const *hosts);

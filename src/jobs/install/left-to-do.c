@@ -38,7 +38,7 @@ static void read_site(const Work *w, Site *s) {
         _cleanup_free_ char *path = NULL;
 
         (void) (cnf_status_read(CNF_INSTALLED, s->members, &s->installed) < 0);
-        s->dir = copy_or_null(w->request->install.dir) ?: last_installer_dir() ?: copy_or_null(s->installed.local_dir);
+        s->dir = copy_or_null(w->request->install.dir) ?: find_installer_dir();
         path = s->dir ? format("%s/" CNF_FILE, s->dir) : NULL;
         if (path)
                 (void) (cnf_status_read(path, s->members, &s->edited) < 0);

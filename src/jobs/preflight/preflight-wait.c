@@ -3,6 +3,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/recover/lost-host.h"
+#include "jobs/view/gather.h"
 #include "preflight.h"
 
 /* Whether a job other than ours is at work: 1, and which; 0. */
@@ -72,8 +73,23 @@ static int own_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) 
         return r >= 0 && w->transaction ? locked_by_other(w, "this host", own->facts, ret_by, reterr) : r;
 }
 
-int preflight_wait_for_host(Work *w, HostClient *own, HostFacts *facts, char **reterr) {
-        return wait_while(w, own_is_locked, &(Own){ own, facts }, reterr);
+int preflight_open(Work *w, HostFacts *ret_own, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        int r;
+
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+
+        r = wait_while(w, own_is_locked, &(Own){ own, ret_own }, reterr);
+        if (r < 0)
+                return r;
+
+        r = work_seed_trust(w, ret_own, reterr);
+        if (r < 0)
+                return r;
+
+        return w->etcd ? 0 : work_open_etcd(w, reterr); /* the preflight is repeated after waiting for a lock */
 }
 
 /* ---- a learner ---- */
@@ -103,22 +119,33 @@ static int voter_is_locked(Work *w, const EtcdMember *m, char **ret_by, char **r
         return r >= 0 ? locked_by_other(w, address, &facts, ret_by, reterr) : r == -ECANCELED ? r : 0;
 }
 
-static int learner_is_of_job(Work *w, void *userdata, char **ret_by, char **reterr) {
-        EtcdMembers **members = userdata;
-        int r = 0;
+typedef struct Listing {
+        const HostFacts *own;
+        View *view;
+        bool outdated;
+} Listing;
 
-        if (!*members) {
-                r = preflight_members(w, members, reterr);
+static int learner_is_of_job(Work *w, void *userdata, char **ret_by, char **reterr) {
+        Listing *listing = userdata;
+        const EtcdMembers *members;
+        int r;
+
+        if (listing->outdated) {
+                r = view_list_members(w, listing->own, /* need_quorum= */ true, listing->view, reterr);
                 if (r < 0)
                         return r;
         }
-        for (size_t i = 0; has_learner(*members) && i < (*members)->n && r == 0; i++)
-                r = voter_is_locked(w, (*members)->items + i, ret_by, reterr);
-        if (r > 0)
-                *members = etcd_members_free(*members);
-        return r;
+        listing->outdated = true;
+
+        members = listing->view->cluster.list;
+        for (size_t i = 0; has_learner(members) && i < members->n; i++) {
+                r = voter_is_locked(w, members->items + i, ret_by, reterr);
+                if (r != 0)
+                        return r;
+        }
+        return 0;
 }
 
-int preflight_wait_for_learner(Work *w, EtcdMembers **members, char **reterr) {
-        return wait_while(w, learner_is_of_job, members, reterr);
+int preflight_wait_for_learner(Work *w, const HostFacts *own, View *v, char **reterr) {
+        return wait_while(w, learner_is_of_job, &(Listing){ own, v }, reterr);
 }

@@ -9,7 +9,6 @@
 #include "basic/failpoint.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
-#include "jobs/preflight/preflight.h"
 #include "jobs/steps/steps.h"
 #include "undo-job.h"
 

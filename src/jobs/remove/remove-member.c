@@ -10,6 +10,7 @@
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
 #include "jobs/steps/steps.h"
+#include "jobs/steps/verify.h"
 #include "remove.h"
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */
@@ -114,11 +115,15 @@ const Step step_remove_stop = {
 static int remove_verify_apply(void *world, char **reterr) {
         Work *w = world;
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        int r = cluster_members(w, &members, reterr);
+        int r;
 
-        if (r >= 0 && etcd_members_find_id(members, work_old_member(w)->member_id))
+        r = cluster_members(w, &members, reterr);
+        if (r < 0)
+                return r;
+        if (etcd_members_find_id(members, work_old_member(w)->member_id))
                 return fail(reterr, -EUCLEAN, "%s is a member again", w->request->old);
-        return r < 0 ? r : remove_check_quorum(w, reterr);
+
+        return verify_outcome(w, MOMENT_SHRUNK, reterr);
 }
 
 const Step step_remove_verify = {

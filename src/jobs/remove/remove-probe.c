@@ -6,10 +6,12 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
+#include "jobs/checks/judge.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/preflight/preflight.h"
 #include "jobs/steps/steps.h"
+#include "jobs/view/gather.h"
 #include "remove.h"
 
 /* ---- the cluster ---- */
@@ -18,133 +20,153 @@ static int by_number(const void *a, const void *b) {
         return strverscmp(((const EtcdMember *) a)->name, ((const EtcdMember *) b)->name);
 }
 
-/* In the order in which all jobs lock them. */
-static int plan_members(Work *w, char **reterr) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        bool found = false;
-        int r = preflight_members(w, &members, reterr);
+/* The members are added in the order in which all jobs lock them. */
+static int plan_members(Work *w, const EtcdMembers *members, char **reterr) {
+        _cleanup_free_ EtcdMember *sorted = calloc(members->n, sizeof(EtcdMember));
 
-        if (r >= 0)
-                qsort(members->items, members->n, sizeof(*members->items), by_number);
-        for (size_t i = 0; r >= 0 && i < members->n; i++) {
-                bool target = preflight_is_old_member(w, members->items + i);
+        if (!sorted)
+                return -ENOMEM;
+        memcpy(sorted, members->items, members->n * sizeof(EtcdMember));
+        qsort(sorted, members->n, sizeof(EtcdMember), by_number);
 
-                if (found && target)
+        for (const EtcdMember *m = sorted; m < sorted + members->n; m++) {
+                bool target = preflight_is_old_member(w, m);
+                int r;
+
+                if (target && work_old_member(w))
                         return fail(reterr, -ENOTUNIQ,
                                     "two members have the address %s. Remove the wrong one by its ID: etcdctl.sh "
                                     "member list, etcdctl.sh member remove ID",
                                     w->request->old);
-                found = found || target;
-                r = target ? preflight_plan_old_member(w, members->items + i)
-                           : preflight_plan_member(w, members->items + i, reterr);
+
+                r = target ? preflight_plan_old_member(w, m) : preflight_plan_member(w, m, reterr);
+                if (r < 0)
+                        return r;
         }
-        if (r >= 0 && !found)
+        if (!work_old_member(w))
                 return fail(reterr, -ENOENT, "%s is no member of the cluster; see: dhetcd cluster", w->request->old);
-        if (r >= 0 && members->n == 1)
+        if (members->n == 1)
                 return fail(reterr, -EINVAL, "%s is the only member: without it there is no cluster", w->request->old);
-        return r;
+        return 0;
 }
 
 int remove_check_quorum(Work *w, char **reterr) {
-        const Host *target = work_old_member(w);
-        size_t others = 0, healthy = 0;
+        _cleanup_(view_done) View v = {};
+        int r;
 
-        FOREACH_HOST (h, w, HOSTS_ALL) {
-                bool votes = host_votes(h) && h != target;
-                int r = votes ? cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) : 0;
+        view_set_job(&v, w);
+        r = view_gather_members(w, &v, reterr);
+        if (r < 0)
+                return r;
 
-                if (r < 0)
-                        return r;
-                others += votes;
-                healthy += r > 0;
-        }
-        if (healthy < others / 2 + 1)
-                return fail(
-                        reterr, -EHOSTDOWN,
-                        "without %s the cluster would have %zu members, of which %zu are healthy and %zu are needed. "
-                        "Bring the others back first; see: dhetcd cluster",
-                        target->address, others, healthy, others / 2 + 1);
-        return 0;
-}
-
-static int find_size(Work *w) {
-        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_(etcd_status_done) EtcdStatus s = {};
-                int r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, NULL);
-
-                if (r == -ECANCELED)
-                        return r;
-                if (r >= 0 && s.db_size > w->db_size)
-                        w->db_size = s.db_size;
-        }
-        return 0;
+        return judge_obstacles(w, &v, MOMENT_SHRUNK, reterr);
 }
 
 /* ---- the hosts ---- */
 
-static int query_removal_host(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *why = NULL;
-        int r = host_describe(h->client, CALL_TIMEOUT, &h->facts, &why);
+static int leave_out_silent_hosts(Work *w, const View *v, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                const ViewHost *host = view_host(v, h->address);
 
-        if (r >= 0)
-                return preflight_host(h->address, &h->facts, reterr);
-        if (r == -ECANCELED || r == -ENOMEM || h->this_host)
-                return fail(reterr, r, "%s", error_text(why, r));
-        h->reach = REACH_LOST;
-        work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: nothing is changed there, as it does not answer: %s",
-                   h->address, error_text(why, r));
+                if (!host->error)
+                        continue;
+                if (h->this_host)
+                        return fail(reterr, host->error_code, "%s", host->error);
+
+                h->reach = REACH_LOST;
+                work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: nothing is changed there, as it does not answer: %s",
+                           h->address, host->error);
+        }
         return 0;
 }
 
-static int probe_hosts(Work *w, char **reterr) {
+static int find_vendor_cluster(Work *w, char **reterr) {
         Host *target = work_old_member(w);
-        int r = on_hosts(w, NULL, query_removal_host, reterr);
+        const char *id = NULL;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (r >= 0 && !w->roster.cluster_id && h != target && h->facts.cluster_id)
-                        w->roster.cluster_id = strdup(h->facts.cluster_id);
-        if (r >= 0 && !w->roster.cluster_id)
+                if (!id && h != target)
+                        id = h->facts.cluster_id;
+        if (!id)
                 return fail(reterr, -ENOENT, "no host has the link %s, which names the cluster", DH_ETCD_LATEST);
-        if (r >= 0 && !host_is_lost(target) && target->facts.cluster_id &&
-            !streq(target->facts.cluster_id, w->roster.cluster_id)) {
+
+        if (!host_is_lost(target) && target->facts.cluster_id && !streq(target->facts.cluster_id, id)) {
                 target->reach = REACH_LOST;
                 work_event(w, EVENT_WARNING, LOG_WARNING, target,
                            "%s: nothing is changed there, as its etcd is of another cluster by now, %s",
                            target->address, target->facts.cluster_id);
         }
-        return r;
+
+        w->roster.cluster_id = strdup(id);
+        return w->roster.cluster_id ? 0 : -ENOMEM;
+}
+
+static int examine_hosts(Work *w, View *v, char **reterr) {
+        int r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, v);
+        if (r < 0)
+                return r;
+
+        r = leave_out_silent_hosts(w, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = find_vendor_cluster(w, reterr);
+        if (r < 0)
+                return r;
+
+        view_set_job(v, w);
+        r = judge_refusals(w, v, MOMENT_REMOVAL, reterr);
+        if (r < 0)
+                return r;
+
+        return view_gather_survey(w, 0, v);
 }
 
 /* ---- the steps ---- */
 
 static int remove_probe_apply(void *world, char **reterr) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
         Work *w = world;
-        _cleanup_(host_client_freep) HostClient *own = NULL;
-        _cleanup_(host_facts_done) HostFacts facts = {};
-        Host *this_host;
-        int r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        int r;
 
-        if (r >= 0)
-                r = preflight_wait_for_host(w, own, &facts, reterr);
-        if (r >= 0)
-                r = work_seed_trust(w, &facts, reterr);
-        if (r >= 0)
-                r = work_open_etcd(w, reterr);
-        if (r >= 0)
-                r = plan_members(w, reterr);
-        if (r >= 0 && !work_this_host(w))
-                r = work_add_this_host(w, &facts, &this_host, reterr);
-        if (r >= 0)
-                r = work_set_voters(w);
-        if (r >= 0)
-                r = probe_hosts(w, reterr);
-        if (r >= 0)
-                r = remove_check_quorum(w, reterr);
-        if (r >= 0)
-                r = find_size(w);
-        if (r >= 0)
-                r = preflight_own_disk(&facts, w->db_size, reterr);
-        return r < 0 ? r : work_save_plan(w, reterr);
+        r = preflight_open(w, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_list_members(w, &own, /* need_quorum= */ true, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = plan_members(w, v.cluster.list, reterr);
+        if (r < 0)
+                return r;
+
+        r = preflight_complete_roster(w, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_query_members(w, &v);
+        if (r < 0)
+                return r;
+
+        /* Before a host is left out: its member's data counts all the same. */
+        r = view_compare_data(w, &v);
+        if (r < 0)
+                return r;
+
+        r = examine_hosts(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = judge(w, &v, MOMENT_REMOVAL, reterr);
+        if (r < 0)
+                return r;
+
+        w->db_size = view_db_size(&v);
+        return work_save_plan(w, reterr);
 }
 
 const Step step_remove_probe = {

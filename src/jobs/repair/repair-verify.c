@@ -3,7 +3,9 @@
 /* Runs the doctor again: its findings must be fixed. The learner is removed only then; the locks are ours now. */
 
 #include "basic/error.h"
+#include "jobs/checks/check.h"
 #include "jobs/steps/steps.h"
+#include "jobs/view/gather.h"
 #include "repair.h"
 
 static bool is_later(const char *id) {
@@ -11,47 +13,47 @@ static bool is_later(const char *id) {
 }
 
 /* What cannot be examined does not count as fixed. */
-static int check_seen(const Work *w, const json_t *facts, char **reterr) {
-        const json_t *cluster = json_object_get(facts, "cluster"), *hosts = json_object_get(facts, "hosts");
+static int check_seen(const Work *w, const View *v, char **reterr) {
         json_t *repair;
         size_t i;
 
-        if (!streq(json_get_string(cluster, "list"), "quorum"))
+        if (v->cluster.source != LIST_OF_QUORUM)
                 return fail(reterr, -EHOSTDOWN, "the cluster gives no member list any more (%s)",
-                            json_get_string(facts, "cluster_error") ?: "no quorum");
-        json_array_foreach ((json_t *) repair_list(w), i, repair) {
-                const char *id = json_get_string(repair, "id"), *address = json_get_string(repair, "host");
-                const json_t *host = json_find(hosts, "address", address);
+                            v->cluster.error ?: "no quorum");
 
-                if (!is_later(id) && host && !json_is_object(json_object_get(host, "facts")))
-                        return fail(reterr, -EHOSTDOWN, "%s: whether \"%s\" is fixed cannot be seen: %s", address, id,
-                                    json_get_string(host, "error") ?: "it does not answer");
+        json_array_foreach (repair_list(w), i, repair) {
+                const char *id = json_get_string(repair, "id");
+                const ViewHost *host = view_host(v, json_get_string(repair, "host"));
+
+                if (!is_later(id) && host && host->error)
+                        return fail(reterr, -EHOSTDOWN, "%s: whether \"%s\" is fixed cannot be seen: %s", host->address,
+                                    id, host->error);
         }
         return 0;
 }
 
 static int repair_verify_apply(void *world, char **reterr) {
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_(view_done) View v = {};
         Work *w = world;
-        _cleanup_json_ json_t *facts = NULL, *findings = NULL;
-        json_t *f;
-        size_t i;
         int r;
 
-        r = doctor_gather(w, &facts, reterr);
-        if (r >= 0)
-                r = check_seen(w, facts, reterr);
+        r = view_gather_installation(w, &v, reterr);
         if (r < 0)
                 return r;
-        findings = doctor_examine(facts);
-        if (!findings)
-                return -ENOMEM;
-        json_array_foreach (findings, i, f) {
-                const char *id = json_get_string(f, "id"), *host = json_get_string(f, "host");
 
-                if (!is_later(id) && repair_find(w, id, host ?: ""))
-                        return fail(reterr, -EUCLEAN, "%s: \"%s\" is still there: %s", host ?: "the cluster", id,
-                                    json_get_string(f, "evidence") ?: "");
-        }
+        r = check_seen(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        for (const Finding *f = findings.first; f; f = f->next)
+                if (!is_later(f->check->id) && repair_find(w, f->check->id, f->host ?: ""))
+                        return fail(reterr, -EUCLEAN, "%s: \"%s\" is still there: %s", f->host ?: "the cluster",
+                                    f->check->id, f->evidence);
         return 0;
 }
 

@@ -4,7 +4,7 @@
 /* What the steps of a repair (dhetcd doctor --fix) share. Its plan has this host, the voters that answer, and the hosts
  * that are repaired; all others are "lost": they have no part in it. */
 
-#include "jobs/doctor/doctor.h"
+#include "jobs/core/work.h"
 
 /* The findings that it fixes, [{ "id", "host", "fix" }], borrowed; remembered by repair-probe. */
 const json_t *repair_list(const Work *w);

@@ -9,7 +9,6 @@
 #include "basic/files/fs.h"
 #include "disk/lock-file.h"
 #include "disk/restore-program.h"
-#include "jobs/preflight/preflight.h"
 #include "jobs/steps/steps.h"
 #include "rescue.h"
 #include "deephaven/yaml/config-yaml.h"

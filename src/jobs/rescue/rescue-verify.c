@@ -3,6 +3,7 @@
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/steps/steps.h"
+#include "jobs/steps/verify.h"
 #include "rescue.h"
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */
@@ -19,6 +20,12 @@ static int rescue_verify_apply(void *world, char **reterr) {
                 r = cluster_prove_write(w, own, reterr);
         if (r < 0)
                 return r;
+
+        /* A rescue has no baseline, so what is found is a warning. */
+        r = verify_outcome(w, MOMENT_SHRUNK, reterr);
+        if (r < 0)
+                return r;
+
         rescue_report_next(w);
         return 0;
 }

@@ -9,6 +9,7 @@
 #include "basic/files/fs.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/steps/steps.h"
+#include "jobs/view/gather.h"
 
 #define BYTES_PER_SEC (50U << 20) /* for the forecast */
 #define PROGRESS_INTERVAL USEC_PER_SEC
@@ -43,37 +44,33 @@ static char *backup_path(const Work *w) {
         return format("%s/etcd.snapshot", w->dir);
 }
 
-/* Of the members that know a leader, the one that has applied most; NULL where none does. */
-static Host *furthest_follower(Work *w) {
-        Host *furthest = NULL;
-        uint64_t applied = 0;
+/* Chooses a working voter whose data is not known to differ: one that is up to date before one that lags, and a
+ * follower before the leader, which has the most to do. */
+static int find_source(Work *w, Host **ret, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        unsigned best = 0;
+        int r;
+
+        r = view_gather_members(w, &v, reterr);
+        if (r < 0)
+                return r;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_(etcd_status_done) EtcdStatus s = {};
+                const ViewMember *m = view_member_by_id(&v, h->member_id);
+                unsigned rank = 1;
 
-                if (etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &s, NULL) < 0 || s.leader == 0 ||
-                    s.raft_applied_index <= applied)
+                if (!member_works(m) || h->diverged)
                         continue;
-                applied = s.raft_applied_index;
-                furthest = h;
-        }
-        return furthest;
-}
-
-/* The leader itself may not answer this host, and yet lead: then any follower has the data, too. */
-static int find_source(Work *w, Host **ret, char **reterr) {
-        _cleanup_free_ char *why = NULL;
-        Host *leader;
-        int r = cluster_leader(w, &leader, &why);
-
-        if (r < 0) {
-                *ret = r == -ECANCELED ? NULL : furthest_follower(w);
-                return *ret ? 0 : fail(reterr, r, "%s", error_text(why, r));
-        }
-        *ret = leader;
-        FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                if (h != leader && cluster_follows(w, h, leader, VOTER_LAG_MAX, NULL, NULL, NULL) > 0)
+                if (m->lag <= VOTER_LAG_MAX)
+                        rank = m->id == v.cluster.leader ? 2 : 3;
+                if (rank >= best) {
+                        best = rank;
                         *ret = h;
+                }
+        }
+        if (best == 0)
+                return fail(reterr, -EHOSTDOWN,
+                            "no member that has the cluster's data follows a leader; see: dhetcd doctor");
         return 0;
 }
 
@@ -82,7 +79,7 @@ static int save_backup(Work *w, void *userdata, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus before = {};
         Pace pace = { w, now_boot(), now_boot() };
         EtcdSnapshot snapshot;
-        Host *source;
+        Host *source = NULL;
         int r;
 
         r = find_source(w, &source, reterr);

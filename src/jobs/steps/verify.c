@@ -1,83 +1,115 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Page, step 7, its end: every member is healthy, and all have the same data. */
+/* Page, step 7, its end: every member is healthy, all have the same data, and Deephaven's clients work. */
 
-#include <inttypes.h>
+#include "verify.h"
 
 #include "basic/error.h"
-#include "jobs/cluster/alarm.h"
+#include "jobs/checks/judge.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/data-check.h"
-#include "jobs/steps/steps.h"
+#include "jobs/recover/lost-host.h"
+#include "jobs/view/gather.h"
+#include "steps.h"
 
-static int oldest_revision(Work *w, int64_t *ret, char **reterr) {
-        *ret = INT64_MAX;
-        FOREACH_HOST (h, w, HOSTS_VOTERS) {
-                _cleanup_(etcd_status_done) EtcdStatus status = {};
-                int r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, reterr);
+#define FAILED_CHECKS "failed-checks" /* a note in the log */
+#define ROUND_PAUSE (2 * USEC_PER_SEC)
 
-                if (r < 0)
-                        return r;
-                if (status.revision < *ret)
-                        *ret = status.revision;
-        }
-        return 0;
-}
-
-static int same_data(Work *w, char **reterr) {
-        const Host *of_first = NULL;
-        EtcdHash first = {};
-        int64_t revision;
+static int gather_outcome(Work *w, View *v, char **reterr) {
         int r;
 
-        r = oldest_revision(w, &revision, reterr);
+        view_set_job(v, w);
+        r = view_gather_members(w, v, reterr);
         if (r < 0)
                 return r;
-        FOREACH_HOST (h, w, HOSTS_VOTERS) {
-                EtcdHash hash;
 
-                r = etcd_hash_kv(w->etcd, h->client_url, revision, ETCD_TIMEOUT, &hash, reterr);
-                if (r < 0)
-                        return r;
-                if (!of_first) {
-                        of_first = h;
-                        first = hash;
-                } else if (hash.compact_revision == first.compact_revision && hash.hash != first.hash)
-                        return fail(reterr, -EUCLEAN, "%s and %s have different data at revision %" PRId64,
-                                    of_first->address, h->address, revision);
-        }
-        return 0;
+        r = view_query_metrics(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_compare_data(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, v);
+        if (r < 0)
+                return r;
+
+        /* A new node that stays silent is given up when the retries have run out. */
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (!h->this_host)
+                        h->reach = host_is_unreachable(view_host(v, h->address)->error_code) ? REACH_SILENT
+                                                                                             : REACH_ANSWERS;
+
+        return view_gather_survey(w, 0, v);
 }
 
-static void warn_of_quota(Work *w) {
-        _cleanup_free_ char *why = NULL;
+int verify_outcome(Work *w, Moment moment, char **reterr) {
+        uint64_t deadline = 0;
 
-        if (data_check_quota(w, &why) == -ENOSPC)
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "%s", error_text(why, -ENOSPC));
+        for (;;) {
+                _cleanup_(view_done) View v = {};
+                _cleanup_free_ char *why = NULL;
+                int r;
+
+                r = gather_outcome(w, &v, reterr);
+                if (r < 0)
+                        return r;
+
+                r = judge_obstacles(w, &v, moment, reterr);
+                if (r < 0)
+                        return r;
+
+                r = judge(w, &v, moment, &why);
+                if (r >= 0 || r == -ENOMEM)
+                        return r;
+
+                if (deadline == 0) {
+                        deadline = now_boot() + HOST_UNREACHABLE_USEC;
+                        work_progress(w, "checking again for %u s: %s", HOST_UNREACHABLE_SECONDS, error_text(why, r));
+                } else if (now_boot() >= deadline)
+                        return txn_remember(w->transaction, FAILED_CHECKS, json_string(error_text(why, r)), reterr);
+
+                r = work_sleep(w, ROUND_PAUSE);
+                if (r < 0)
+                        return r;
+        }
+}
+
+char *verify_failure(const Work *w) {
+        const char *why = json_string_value(txn_recall(w->transaction, FAILED_CHECKS));
+
+        return why ? format("the members were changed as requested, but a check fails since: %s", why) : NULL;
 }
 
 static int verify_apply(void *world, char **reterr) {
-        Work *w = world;
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        Work *w = world;
         int r;
 
         r = cluster_members(w, &members, reterr);
-        if (r >= 0)
-                r = cluster_check_members(w, members, /* with_new= */ true, reterr);
-        FOREACH_HOST (h, w, HOSTS_VOTERS)
-                if (r >= 0)
-                        r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
-        if (r >= 0)
-                r = cluster_forget_probe(w, reterr);
-        if (r >= 0)
-                r = same_data(w, reterr);
-        if (r >= 0)
-                r = data_check(w, reterr);
-        if (r >= 0)
-                r = alarms_check(w, reterr);
-        if (r >= 0)
-                warn_of_quota(w);
-        return r;
+        if (r < 0)
+                return r;
+
+        r = cluster_check_members(w, members, /* with_new= */ true, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
+                r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = cluster_forget_probe(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = data_check(w, reterr);
+        if (r < 0)
+                return r;
+
+        return verify_outcome(w, MOMENT_VERIFY, reterr);
 }
 
 const Step step_verify = {

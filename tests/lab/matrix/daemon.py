@@ -20,7 +20,7 @@ CANCEL = "manager.canceled."  # of a job that waits, while another one is at HEL
 HELD_AT = "run.preflight.before-intent"
 
 # Nothing of an addition comes there; or only a question, which changes nothing: host.Describe and others stand for these.
-ELSEWHERE = ("host.Examine.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
+ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 
@@ -38,7 +38,7 @@ TAKEOVER = Way(shape="takeover", ends=("rolled-back",))
 # What the preflight or the lock asks for may still be refused.
 EARLY = Way(ends=("succeeded", "rolled-back", "refused"))
 WAYS = {
-    "host.Describe": EARLY, "host.AdminUser": EARLY._replace(roles=("job", "new")), "host.TryConnect": EARLY, "host.Lock": EARLY,
+    "host.Describe": EARLY, "host.AdminUser": EARLY._replace(roles=("job", "new")), "host.Survey": EARLY, "host.Lock": EARLY,
     "host.Snapshot": EARLY,
     "host.Unlock": Way(ends=("succeeded",)),
     "host.Settings": Way(roles=("job",)),

@@ -216,8 +216,8 @@ class Exposure(AccountCase):
             self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
             self.add(address(2), expect=ROLLED_BACK)
             self.lab.fix("dh2")
-        self.check_exposure(units, "dhetcd-job-", "dhetcd-probe-", "dhetcd-users-", "dhetcd-connect-", "dhetcd-etcd-")
-        self.check_exposure(there, "dhetcd-users-", "dhetcd-connect-")
+        self.check_exposure(units, "dhetcd-job-", "dhetcd-probe-", "dhetcd-users-", "dhetcd-survey-", "dhetcd-etcd-")
+        self.check_exposure(there, "dhetcd-users-", "dhetcd-survey-")
 
 
 class AccountsRescue(AccountCase):

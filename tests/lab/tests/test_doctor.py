@@ -128,13 +128,14 @@ class Doctor(DoctorCase):
     def test_b_certificates(self):
         self.lab.exec("dh2", ["sh", "-c", CERTIFICATE])
         try:
-            for key, name, finding, says in (("cert-file", "soon", "certificate-ends", "ends"),
-                                             ("cert-file", "past", "certificate-ended", "ended"),
-                                             ("cert-file", "future", "certificate-ended", "begins"),
-                                             ("trusted-ca-file", "soon", "certificate-ends", "ends")):
+            for key, name, finding, says in (("cert-file", "soon", "certificate-ends", "expires on"),
+                                             ("cert-file", "past", "certificate-ended", "expired on"),
+                                             ("cert-file", "future", "certificate-ended", "is not valid before"),
+                                             ("trusted-ca-file", "soon", "certificate-ends", "expires on")):
                 with self.subTest(key=key, name=name), self.config(lambda text, key=key, name=name: text.replace(
                         self.value(text, key), f"/etc/etcd/dh/{name}.pem")):
-                    self.assertIn(f"{name}.pem {says} ", self.wrong(finding)[finding]["evidence"])
+                    also = ["peer-unreachable"] if key == "trusted-ca-file" else []  # it would trust no other member
+                    self.assertIn(f"{name}.pem {says} ", self.wrong(finding, *also)[finding]["evidence"])
         finally:
             self.lab.exec("dh2", ["sh", "-c", "cd /etc/etcd/dh && rm x.key soon.pem past.pem future.pem"])
 

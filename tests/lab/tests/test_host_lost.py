@@ -5,7 +5,7 @@ a healthy cluster again, and can go on."""
 import re
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, When, address, members, run
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, When, address, members, run
 
 STEPS = ("lock", "backup", "generate", "unpack", "trust-new-ca", "add-learner", "start", "sync", "promote", "add-learner-2",
          "start-2", "sync-2", "promote-2", "finish", "verify", "unlock")
@@ -65,7 +65,9 @@ class LostCase(RealHostCase):
                 print(found.stdout)
                 command = self.advice_in(found.stdout)
                 if not command:
-                    self.assertEqual(found.returncode, SUCCEEDED, f"{typed}\n{found.stdout}")
+                    left = re.findall(r"(?m)^(?:error|warning) +(\S+)", found.stdout)
+                    self.assertEqual(set(left) - {"cnf-stale"}, set(), f"{typed}\n{found.stdout}")  # no installer has run
+                    self.assertEqual(found.returncode, FOUND if left else SUCCEEDED, found.stdout + found.stderr)
                     return
             typed.append(command)
             said = self.type(at, command)

@@ -424,7 +424,7 @@ class Alarms(ClusterCase):
         """From the promotion on it cannot go back; what it needs then is no rescue."""
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=5\nRetryBudgetSec=5\n")
         member = self.first_member()
-        full = At(self, "run.start.before-intent", lambda: self.raise_alarm(member))
+        full = At(self, "run.promote.before-intent", lambda: self.raise_alarm(member))
         said = self.add(address(2), expect=STUCK)
         full.done()
         self.assertIn(f"alarm NOSPACE on {address(1)}", said)

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "gate.h"
+
+#include "jobs/checks/judge.h"
+#include "jobs/core/retry.h"
+#include "jobs/view/gather.h"
+
+#define GATE_TIMEOUT (10 * USEC_PER_SEC) /* a member that is restarted is back by then */
+
+static int try_gate(Work *w, void *userdata, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        view_set_job(&v, w);
+        r = view_gather_members(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, &v);
+        if (r < 0)
+                return r;
+
+        r = judge_refusals(w, &v, MOMENT_GATE, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_gather_survey(w, SURVEY_FUTURE_FILES, &v);
+        if (r < 0)
+                return r;
+
+        return judge(w, &v, MOMENT_GATE, reterr);
+}
+
+int gate_pass(Work *w, char **reterr) {
+        const Retry retry = { .timeout = GATE_TIMEOUT, .interval = USEC_PER_SEC, .announce = true };
+
+        return work_retry(w, &retry, try_gate, NULL, reterr);
+}

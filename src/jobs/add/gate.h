@@ -1,0 +1,8 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "jobs/core/work.h"
+
+/* Runs the table of checks before the promotion of the present step's node, with the files that the hosts will have
+ * after "finish". Fails if a finding that stops the job lasts. */
+int gate_pass(Work *w, char **reterr) _must_check_;

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Whether Deephaven's clients work: each client folder, with its own files, at every endpoint that it lists. */
+
+#include <inttypes.h>
+
+#include "subjects.h"
+
+/* Keys of the baseline. */
+#define FOLDER_WORKS "folder-works"
+#define FOLDER_IS_DEAD "folder-is-dead"
+
+/* The same fault in several folders of a host is one finding. */
+typedef struct Faults {
+        Examiner *examiner;
+        const ViewHost *host;
+        json_t *folders; /* { "TEXT": [FOLDER] }, of the faults that are new and of those that are known */
+        json_t *known;
+} Faults;
+
+static bool is_foreign(const View *v, const ViewEndpoint *endpoint) {
+        if (!v->cluster.list || endpoint->cluster_id == 0)
+                return false;
+
+        return endpoint->cluster_id != v->cluster.list->cluster_id ||
+               (endpoint->member_id != 0 && !view_member_by_id(v, endpoint->member_id));
+}
+
+static bool endpoint_works(const View *v, const ViewEndpoint *endpoint) {
+        return !endpoint->skipped && !endpoint->error && !is_foreign(v, endpoint);
+}
+
+static const ViewMember *member_of_endpoint(const View *v, const ViewEndpoint *endpoint) {
+        char address[ADDRESS_MAX];
+        uint16_t port;
+
+        return address_from_url(endpoint->url, address, &port) >= 0 ? view_member_at(v, address) : NULL;
+}
+
+/* An endpoint that is silent, and not at a member's address, is left over. Clients pass over it. */
+static bool is_left_over(const View *v, const ViewEndpoint *endpoint) {
+        return endpoint->error && endpoint->silent && !member_of_endpoint(v, endpoint);
+}
+
+static bool has_working_endpoint(const View *v, const ViewClient *client) {
+        for (size_t i = 0; i < client->n_endpoints; i++)
+                if (endpoint_works(v, client->endpoints + i))
+                        return true;
+        return false;
+}
+
+static bool folder_works(const View *v, const ViewClient *client) {
+        return !client->error && !client->login_error && has_working_endpoint(v, client);
+}
+
+/* A job does not have to mend a folder that did not work before it. Nor does a folder count that a new node got from
+ * the package, unless it worked on some host. */
+static bool was_dead(const Examiner *e, const ViewHost *h, const ViewClient *client) {
+        bool new_node = h->role == ROLE_JOINING || h->role == ROLE_JOINED;
+
+        if (new_node)
+                return !examiner_knows(e, FOLDER_WORKS, NULL, client->folder);
+        return examiner_knows(e, FOLDER_IS_DEAD, h->address, client->folder);
+}
+
+/* `subject` names the fault in the baseline; `text` is taken. */
+static void add_fault(Faults *faults, const ViewClient *client, const char *subject, char *text) {
+        _cleanup_free_ char *taken = text, *key = format("%s %s", client->folder, subject);
+        Examiner *e = faults->examiner;
+        const char *address = faults->host->address;
+        bool known;
+        json_t *group;
+
+        if (!taken || !key) {
+                e->out_of_memory = true;
+                return;
+        }
+
+        known = !e->baseline || examiner_knows(e, e->check->id, address, key) || was_dead(e, faults->host, client);
+        examiner_note(e, e->check->id, address, key);
+
+        group = known ? faults->known : faults->folders;
+        if (!json_object_get(group, taken))
+                (void) json_object_set_new(group, taken, json_array());
+        if (json_array_append_new(json_object_get(group, taken), json_string(client->folder)) < 0)
+                e->out_of_memory = true;
+}
+
+static void report_faults(const Faults *faults, json_t *group, const char *advice) {
+        const char *text, *address = faults->host->address;
+        json_t *folders;
+
+        json_object_foreach (group, text, folders) {
+                _cleanup_free_ char *names = json_join(folders, ", ");
+                Finding *f;
+
+                f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s",
+                                json_array_size(folders) > 1 ? "s" : "", names ?: "?",
+                                faults->examiner->moment == MOMENT_GATE ? " (as the job would leave it)" : "", text);
+                finding_command(f, address, "ls -lL %s/%s # %s", DH_CLIENT_DIR,
+                                shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"), advice);
+                if (f)
+                        f->known = group == faults->known;
+        }
+}
+
+static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faults *faults, const ViewClient *client),
+                            const char *advice) {
+        _cleanup_json_ json_t *folders = json_object(), *known = json_object();
+        Faults faults = { e, h, folders, known };
+
+        for (size_t i = 0; i < h->survey.n_clients; i++)
+                examine(&faults, h->survey.clients + i);
+
+        report_faults(&faults, folders, advice);
+        report_faults(&faults, known, advice);
+}
+
+/* ---- broken ---- */
+
+static void examine_broken(Faults *faults, const ViewClient *client) {
+        Examiner *e = faults->examiner;
+        bool any_works = has_working_endpoint(e->view, client);
+
+        if (folder_works(e->view, client))
+                examiner_note(e, FOLDER_WORKS, NULL, client->folder);
+        else
+                examiner_note(e, FOLDER_IS_DEAD, faults->host->address, client->folder);
+
+        if (client->error)
+                add_fault(faults, client, "files", strdup(client->error));
+        if (client->login_error)
+                add_fault(faults, client, "login", format("the login fails (%s)", client->login_error));
+
+        for (const ViewEndpoint *at = client->endpoints; at < client->endpoints + client->n_endpoints; at++) {
+                if (is_foreign(e->view, at))
+                        add_fault(faults, client, at->url,
+                                  format("%s answers for cluster %" PRIx64 ", and is not a member of this one", at->url,
+                                         at->cluster_id));
+                else if (at->error && !(any_works && is_left_over(e->view, at)))
+                        add_fault(faults, client, at->url, format("%s cannot be used (%s)", at->url, at->error));
+        }
+}
+
+void check_clients_broken(Examiner *e, const ViewHost *h) {
+        examine_folders(
+                e, h, examine_broken,
+                "check endpoints, cacert, authority, cert, key and password there, and the firewalls on the way");
+}
+
+/* ---- out of date ---- */
+
+static void examine_left_over(Faults *faults, const ViewClient *client) {
+        const View *v = faults->examiner->view;
+
+        for (const ViewEndpoint *at = client->endpoints; at < client->endpoints + client->n_endpoints; at++)
+                if (is_left_over(v, at) && has_working_endpoint(v, client))
+                        add_fault(faults, client, at->url,
+                                  format("%s is not the address of a member, and does not answer", at->url));
+}
+
+void check_clients_left_over(Examiner *e, const ViewHost *h) {
+        examine_folders(e, h, examine_left_over, "remove that entry from the file endpoints");
+}
+
+/* An endpoint with a name or a load balancer's address may stand for any member, unless etcd says who answers. */
+static bool may_reach(const View *v, const ViewClient *client, const ViewMember *m) {
+        for (const ViewEndpoint *at = client->endpoints; at < client->endpoints + client->n_endpoints; at++) {
+                const ViewMember *named = member_of_endpoint(v, at);
+
+                if (named == m || at->member_id == m->id)
+                        return true;
+                if (!named && !is_left_over(v, at) && (at->member_id == 0 || client->n_endpoints == 1))
+                        return true;
+        }
+        return false;
+}
+
+static void examine_incomplete(Faults *faults, const ViewClient *client) {
+        const Examiner *e = faults->examiner;
+
+        if (!folder_works(e->view, client))
+                return;
+
+        FOREACH_VIEW_MEMBER(m, e->view) {
+                bool will_vote = !m->learner || e->moment == MOMENT_GATE;
+
+                if (will_vote && member_works(m) && m->id != e->view->job.leaving && !may_reach(e->view, client, m))
+                        add_fault(faults, client, member_label(m),
+                                  format("no endpoint leads to the member %s", member_label(m)));
+        }
+}
+
+void check_clients_incomplete(Examiner *e, const ViewHost *h) {
+        examine_folders(e, h, examine_incomplete, "add that member to the file endpoints, or run the installer");
+}

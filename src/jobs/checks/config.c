@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A member's config.yaml: the list of members, its own name and URL, and the settings that all members share. */
+
+#include "deephaven/yaml/config-yaml.h"
+#include "subjects.h"
+
+/* Only what a quorum says is worth comparing with. */
+static bool is_comparable(const Examiner *e, const HostFacts *facts) {
+        return facts && facts->has_config && e->view->cluster.source == LIST_OF_QUORUM;
+}
+
+void check_config_unusable(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        Finding *f;
+
+        if (!facts || member_never_started(m) || facts->has_config)
+                return;
+
+        f = finding_add(e, m->address, NULL, "%s", facts->config_error ?: DH_ETCD_CONFIG " is not there");
+        finding_command(f, m->address, "cd %s && %s etcd unpackage-server NODE-NUMBER", DH_SYSCONFIG_DIR,
+                        DH_CONFIG_PACKAGER);
+        finding_message(f, "%s: %s is not usable: %s", m->address, DH_ETCD_CONFIG,
+                        facts->config_error ?: "it is not there");
+}
+
+/* ---- initial-cluster ---- */
+
+static bool lists_member(const ClusterEntries *entries, const ViewMember *m) {
+        for (size_t i = 0; i < entries->n; i++)
+                if (streq(entries->items[i].peer_url, m->peer_url))
+                        return member_never_started(m) || streq(entries->items[i].name, m->name);
+        return false;
+}
+
+static bool is_peer_url_of_member(const View *v, const char *url) {
+        FOREACH_VIEW_MEMBER(m, v)
+        if (streq(m->peer_url, url))
+                return true;
+        return false;
+}
+
+/* Returns what is wrong with initial-cluster, or NULL: every voter must be there, and nobody who is not a member. */
+static char *compare_list(const View *v, const char *initial_cluster) {
+        _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+
+        if (!initial_cluster || cluster_entries_parse(initial_cluster, &entries, NULL) < 0)
+                return strdup("is not a list of members");
+
+        FOREACH_VIEW_MEMBER(m, v)
+        if (!m->learner && !lists_member(entries, m))
+                return format("lacks %s=%s", m->name ?: "", m->peer_url ?: "");
+
+        for (size_t i = 0; i < entries->n; i++)
+                if (!is_peer_url_of_member(v, entries->items[i].peer_url))
+                        return format("names %s=%s, which is not a member", entries->items[i].name,
+                                      entries->items[i].peer_url);
+        return NULL;
+}
+
+/* By node number: "etcd-2=…" before "etcd-10=…", as the generator lists them. */
+static int compare_entries(const void *a, const void *b) {
+        return strverscmp(*(char *const *) a, *(char *const *) b);
+}
+
+/* Returns initial-cluster as it should be; NULL if a voter has no name yet. */
+static char *list_of_voters(const View *v) {
+        _cleanup_strv_ char **entries = NULL;
+
+        FOREACH_VIEW_MEMBER(m, v) {
+                _cleanup_free_ char *entry = NULL;
+
+                if (m->learner)
+                        continue;
+                if (!m->name || member_never_started(m) || !m->peer_url)
+                        return NULL;
+
+                entry = format("%s=%s", m->name, m->peer_url);
+                if (!entry || strv_append(&entries, entry) < 0)
+                        return NULL;
+        }
+        if (entries)
+                qsort(entries, strv_length(entries), sizeof(char *), compare_entries);
+        return strv_join(entries, ",");
+}
+
+void check_config_list(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        _cleanup_free_ char *wrong = NULL, *right = NULL;
+        Finding *f;
+
+        if (!is_comparable(e, facts))
+                return;
+
+        wrong = compare_list(e->view, facts->config.initial_cluster);
+        if (!wrong)
+                return;
+
+        right = list_of_voters(e->view);
+        f = finding_add(e, m->address, NULL, "%s: initial-cluster %s", DH_ETCD_CONFIG, wrong);
+        finding_command(f, m->address, "grep -A1 '^initial-cluster:' %s # must be: %s", DH_ETCD_CONFIG,
+                        shell_word(right, "the members"));
+        if (right && member_works(m) && !m->learner)
+                finding_fix(f, json_pack("{ss}", "initial-cluster", right));
+}
+
+void check_config_state(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *state = facts ? facts->config.initial_cluster_state : NULL;
+        Finding *f;
+
+        if (!state || streq(state, "new") || m->learner || !member_works(m))
+                return;
+
+        f = finding_add(e, m->address, NULL, "%s: initial-cluster-state: %s", DH_ETCD_CONFIG, state);
+        finding_command(f, m->address, "sed -i 's/^initial-cluster-state:.*/initial-cluster-state: new/' %s",
+                        DH_ETCD_CONFIG);
+        finding_fix(f, json_pack("{ss}", "initial-cluster-state", "new"));
+}
+
+/* ---- a member's own keys ---- */
+
+/* A member that has data needs no token, but one that it has must be the cluster's. */
+static Finding *compare_cluster_id(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *expected = e->view->job.vendor_cluster_id ?: facts->cluster_id;
+        const char *token = facts->config.initial_cluster_token;
+
+        if (!streq(facts->cluster_id, expected))
+                return finding_add(e, m->address, NULL, "%s is of cluster '%s', not '%s'", DH_ETCD_LATEST,
+                                   facts->cluster_id ?: "", expected);
+        if (token && !streq(token, expected))
+                return finding_add(e, m->address, NULL, "%s: initial-cluster-token: %s, but %s leads to %s",
+                                   DH_ETCD_CONFIG, token, DH_ETCD_LATEST, expected ?: "nothing");
+        return NULL;
+}
+
+void check_config_own(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        Finding *f;
+
+        if (!is_comparable(e, facts))
+                return;
+
+        if (!member_never_started(m) && !streq(facts->config.name, m->name))
+                f = finding_add(e, m->address, NULL, "%s: name: %s, but the member is %s", DH_ETCD_CONFIG,
+                                facts->config.name ?: "", m->name ?: "");
+        else if (!streq(facts->config.initial_advertise_peer_urls, m->peer_url))
+                f = finding_add(e, m->address, NULL, "%s: initial-advertise-peer-urls: %s, but the member has %s",
+                                DH_ETCD_CONFIG, facts->config.initial_advertise_peer_urls ?: "", m->peer_url ?: "");
+        else
+                f = compare_cluster_id(e, m, facts);
+
+        finding_command(f, m->address, "systemctl restart dh-etcd # once %s is corrected", DH_ETCD_CONFIG);
+}
+
+void check_config_strict(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!h->facts.has_config || h->facts.config.strict_reconfig_check || h->role == ROLE_JOINING)
+                return;
+
+        f = finding_add(e, h->address, NULL, "%s: strict-reconfig-check: false", DH_ETCD_CONFIG);
+        finding_command(f, h->address, "sed -i '/^strict-reconfig-check:/d' %s; systemctl restart dh-etcd",
+                        DH_ETCD_CONFIG);
+}
+
+void check_config_force(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!h->facts.config.force_new_cluster || h->role == ROLE_JOINING)
+                return;
+
+        f = finding_add(e, h->address, NULL, "%s: force-new-cluster: true", DH_ETCD_CONFIG);
+        finding_command(f, h->address, "sed -i '/^force-new-cluster:/d' %s", DH_ETCD_CONFIG);
+}
+
+/* ---- shared settings ---- */
+
+static bool is_new_node(const ViewHost *h) {
+        return h->role == ROLE_JOINING || h->role == ROLE_JOINED;
+}
+
+/* Returns the shared settings of a host whose member has started, or NULL. */
+static const json_t *settings_of(const View *v, const ViewHost *h) {
+        const ViewMember *m = view_member_at(v, h->address);
+
+        if (!m || member_never_started(m) || (m->id == v->job.leaving && h->role != ROLE_LEAVING))
+                return NULL;
+        return json_is_object(h->facts.config.all_settings) ? h->facts.config.all_settings : NULL;
+}
+
+/* Counts the members from before the job that have these settings. */
+static size_t count_alike(const View *v, const json_t *settings) {
+        size_t n = 0;
+
+        FOREACH_VIEW_HOST(h, v)
+        n += !is_new_node(h) && settings_of(v, h) && json_equal(settings_of(v, h), settings);
+        return n;
+}
+
+static const ViewHost *usual_host(const View *v) {
+        const ViewHost *usual = NULL;
+        size_t most = 0;
+
+        FOREACH_VIEW_HOST(h, v) {
+                size_t n = is_new_node(h) || !settings_of(v, h) ? 0 : count_alike(v, settings_of(v, h));
+
+                if (n > most || (n > 0 && n == most && h->this_host)) {
+                        most = n;
+                        usual = h;
+                }
+        }
+        return usual;
+}
+
+static bool a_member_has(const View *v, const char *key, const char *value) {
+        FOREACH_VIEW_HOST(h, v)
+        if (!is_new_node(h) && settings_of(v, h) && streq(json_get_string(settings_of(v, h), key), value))
+                return true;
+        return false;
+}
+
+/* Where the members differ among themselves, a new node may have the value of any of them. */
+static void compare_setting(Examiner *e, const ViewHost *h, const ViewHost *usual, const char *key) {
+        const char *value = json_get_string(settings_of(e->view, h), key);
+        const char *expected = json_get_string(settings_of(e->view, usual), key);
+        Finding *f;
+
+        if (streq(value, expected) || (is_new_node(h) && a_member_has(e->view, key, value)))
+                return;
+
+        f = finding_add(e, h->address, key, "%s: %s is %s there, but %s on %s", DH_ETCD_CONFIG, SHORT(key),
+                        SHORT(value ?: "not set"), SHORT(expected ?: "not set"), usual->address);
+        finding_command(f, h->address, "systemctl restart dh-etcd # once %s is corrected; one member at a time",
+                        DH_ETCD_CONFIG);
+}
+
+static void compare_settings(Examiner *e, const ViewHost *h) {
+        const json_t *settings = settings_of(e->view, h);
+        const ViewHost *usual = usual_host(e->view);
+        const char *key;
+        json_t *value;
+
+        if (!settings || !usual)
+                return;
+
+        json_object_foreach ((json_t *) settings_of(e->view, usual), key, value)
+                compare_setting(e, h, usual, key);
+        json_object_foreach ((json_t *) settings, key, value)
+                if (!json_object_get(settings_of(e->view, usual), key))
+                        compare_setting(e, h, usual, key);
+}
+
+void check_member_settings(Examiner *e, const ViewHost *h) {
+        if (!is_new_node(h))
+                compare_settings(e, h);
+}
+
+void check_new_node_settings(Examiner *e, const ViewHost *h) {
+        if (is_new_node(h))
+                compare_settings(e, h);
+}
+
+void check_settings_unknown(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        if (facts && facts->config.settings_error)
+                add_unchecked(e, m->address, "its settings", facts->config.settings_error);
+}

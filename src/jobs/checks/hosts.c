@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Hosts: whether they answer, dhetcd's own jobs and locks there, and what every job needs of them. */
+
+#include <inttypes.h>
+
+#include "subjects.h"
+
+#define CLOCK_AHEAD_MAX ((int64_t) (60 * USEC_PER_SEC))
+#define CLOCK_BEHIND_MAX ((int64_t) (10 * USEC_PER_SEC)) /* etcd tolerates this at its start */
+
+void check_host_silent(Examiner *e) {
+        FOREACH_VIEW_HOST(h, e->view) {
+                Finding *f;
+
+                if (!h->error || h->role == ROLE_LEFT) /* a host that has left the cluster holds up no job */
+                        continue;
+
+                f = finding_add(e, h->address, NULL, "%s", h->error);
+                finding_message(f, "%s", h->error);
+                if (strstr(h->error, "dhetcd trust"))
+                        finding_command(f, NULL, "dhetcd trust %s", h->address);
+                else
+                        finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd", h->address);
+                if (f && h->error_code < 0)
+                        f->error = h->error_code;
+        }
+}
+
+void check_dhetcd_version(Examiner *e, const ViewHost *h) {
+        const char *version = h->facts.version ?: "of an unknown version";
+        Finding *f;
+
+        if (streq(version, DHETCD_VERSION))
+                return;
+
+        f = finding_add(e, h->address, NULL, "dhetcd %s there, %s here", version, DHETCD_VERSION);
+        finding_command(f, h->address, "dhetcd --version # install the same package on every host");
+        finding_message(f, "%s has dhetcd %s, this host has %s. Install the same version on both", h->address, version,
+                        DHETCD_VERSION);
+}
+
+void check_host_unfit(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        const char *script;
+        json_t *present;
+
+        if (!json_has_string(facts->addresses, h->address)) {
+                finding_add(e, h->address, NULL, "the host that answers there (%s) does not have that address itself",
+                            facts->hostname ?: "unnamed");
+                return;
+        }
+        json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
+                if (!json_is_true(present)) {
+                        finding_add(e, h->address, NULL,
+                                    "the vendor's %s is not there. Run the installer first (page, step 2)", script);
+                        return;
+                }
+
+        if (json_array_size(facts->obstacles) > 0)
+                finding_add(e, h->address, NULL, "%s", json_string_value(json_array_get(facts->obstacles, 0)) ?: "");
+        else if (facts->vendor_scripts_refused)
+                finding_add(e, h->address, NULL, "%s", facts->vendor_scripts_refused);
+}
+
+void check_clock(Examiner *e, const ViewHost *h) {
+        static const char advice[] = "Set it, for example with \"chronyc makestep\"; see \"timedatectl\"";
+        int64_t seconds = h->clock_skew / (int64_t) USEC_PER_SEC;
+
+        if (h->clock_skew > CLOCK_AHEAD_MAX)
+                finding_add(e, h->address, NULL, "its clock is %" PRId64 " s ahead of this host's. %s", seconds,
+                            advice);
+        if (h->clock_skew < -CLOCK_BEHIND_MAX)
+                finding_add(e, h->address, NULL,
+                            "its clock is %" PRId64
+                            " s behind this host's: certificates that are made now are not valid "
+                            "there yet. %s",
+                            -seconds, advice);
+}
+
+void check_root_client(Examiner *e, const ViewHost *h) {
+        const char *file = json_string_value(json_array_get(h->facts.root_client_lacks, 0));
+        const ViewMember *m = view_member_at(e->view, h->address);
+        Finding *f;
+
+        if (!file || !(h->this_host || (m && !member_never_started(m))))
+                return; /* the vendor does not put it on every host */
+
+        f = finding_add(e, h->address, NULL, "%s/%s is not there", DH_ROOT_CLIENT_DIR, file);
+        if (h->facts.package_digest)
+                finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
+                                DH_CONFIG_PACKAGER);
+        else
+                finding_command(f, h->address, "scp -rp root@MEMBER:%s %s/", DH_ROOT_CLIENT_DIR, DH_CLIENT_DIR);
+}
+
+/* ---- DH_ADMIN_USER ---- */
+
+void check_admin_unset(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!h->admin_error)
+                return;
+
+        f = finding_add(e, h->address, NULL, "%s", h->admin_error);
+        finding_command(f, h->address, "source %s; echo \"$DH_ADMIN_USER\"; id \"$DH_ADMIN_USER\"", DH_USERS_FILE);
+        finding_message(f, "%s", h->admin_error);
+}
+
+static const ViewHost *reference_admin(const View *v) {
+        const ViewHost *own = view_this_host(v);
+
+        if (own && own->admin.name)
+                return own;
+
+        FOREACH_VIEW_HOST(h, v)
+        if (h->admin.name)
+                return h;
+        return NULL;
+}
+
+void check_admin_differs(Examiner *e, const ViewHost *h) {
+        const ViewHost *reference = reference_admin(e->view);
+        const HostAdmin *there = &h->admin, *here;
+        Finding *f;
+
+        if (!there->name || !reference)
+                return;
+        here = &reference->admin;
+        if (streq(there->name, here->name) && there->uid == here->uid && there->gid == here->gid)
+                return;
+
+        f = finding_add(e, h->address, NULL, "%s (%u:%u) there, %s (%u:%u) on %s", there->name, there->uid, there->gid,
+                        here->name, here->uid, here->gid, reference->address);
+        finding_command(f, h->address, "id %s # give it the same ids on every host", shell_word(there->name, "USER"));
+        finding_message(
+                f, "%s: DH_ADMIN_USER is %s (%u:%u) there, but %s (%u:%u) on %s; it must be the same on every node",
+                h->address, there->name, there->uid, there->gid, here->name, here->uid, here->gid, reference->address);
+}
+
+/* ---- jobs ---- */
+
+/* The job that runs the checks is open too, and has changed nothing that they look for. */
+static bool is_other_job(const View *v, const json_t *job) {
+        return !v->job.id || !streq(json_get_string(job, "job"), v->job.id);
+}
+
+bool a_job_may_be_at_work(const View *v) {
+        FOREACH_VIEW_HOST(h, v) {
+                if (h->facts.lock.job && !view_facts(v, h->facts.lock.coordinator))
+                        return true;
+
+                for (size_t i = 0; i < json_array_size(h->facts.open_jobs); i++)
+                        if (is_other_job(v, json_array_get(h->facts.open_jobs, i)))
+                                return true;
+        }
+        return false;
+}
+
+void check_lock_left(Examiner *e, const ViewHost *h) {
+        const char *id = h->facts.lock.job, *coordinator = h->facts.lock.coordinator;
+        const HostFacts *there = view_facts(e->view, coordinator);
+        Finding *f;
+
+        if (!id || (there && json_find(there->open_jobs, "job", id)))
+                return;
+
+        f = finding_add(e, h->address, NULL, "job %s of %s has locked this host, %s (%s/lock.json)", id,
+                        coordinator ?: "?", there ? "and has ended there, or never was" : "which does not answer",
+                        DHETCD_HOST_DIR);
+        if (!there) {
+                finding_command(f, NULL, "dhetcd recover --takeover %s # where that host never comes back",
+                                shell_word(id, "JOB"));
+                return;
+        }
+
+        finding_command(f, h->address, "busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s %s",
+                        shell_word(id, "JOB"));
+        finding_fix(f, json_pack("{ss ss}", "job", id, "coordinator", coordinator));
+}
+
+/* A job that has ended, and waits only for a host to return, is in neither state. */
+static void report_jobs(Examiner *e, const ViewHost *h, const char *state, const char *other_state, const char *verb) {
+        json_t *job;
+        size_t i;
+
+        json_array_foreach (h->facts.open_jobs, i, job) {
+                const char *id = json_get_string(job, "job"), *found = json_get_string(job, "state");
+                Finding *f;
+
+                if (!is_other_job(e->view, job) || (!streq(found, state) && !streq(found, other_state)))
+                        continue;
+
+                f = finding_add(e, h->address, id, "job %s is %s: %s", id ?: "?", found,
+                                json_get_string(job, "text") ?: "");
+                finding_command(f, h->address, "dhetcd %s %s", verb, shell_word(id, "JOB"));
+        }
+}
+
+void check_job_stuck(Examiner *e, const ViewHost *h) {
+        report_jobs(e, h, "stuck", "unreadable", "recover");
+}
+
+void check_job_open(Examiner *e, const ViewHost *h) {
+        report_jobs(e, h, "queued", "running", "watch");
+}
+
+/* ---- what could not be checked ---- */
+
+void add_unchecked(Examiner *e, const char *host, const char *what, const char *why) {
+        Finding *f = finding_add(e, host, what, "%s could not be checked: %s", what, why);
+
+        finding_command(f, NULL, "dhetcd doctor # once that cause is gone");
+        if (f)
+                finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
+}
+
+void check_survey_failed(Examiner *e, const ViewHost *h) {
+        json_t *failure;
+        size_t i;
+
+        if (h->role == ROLE_LEFT)
+                return;
+
+        if (h->survey.error)
+                add_unchecked(e, h->address, "its clients and peers", h->survey.error);
+        json_array_foreach (h->survey.failures, i, failure)
+                add_unchecked(e, h->address, "a part of its files and connections", json_string_value(failure) ?: "?");
+}

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The cluster and its members: quorum, identity, alarms, data, and members that do not work. */
+
+#include <inttypes.h>
+
+#include "subjects.h"
+
+/* ---- the cluster ---- */
+
+void check_cluster_silent(Examiner *e) {
+        const ViewHost *own = view_this_host(e->view);
+        Finding *f;
+
+        if (e->view->cluster.source == LIST_OF_QUORUM || (own && json_array_size(own->facts.root_client_lacks) > 0))
+                return;
+
+        f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member gives the member list");
+        if (view_quorum_is_lost(e->view))
+                finding_command(f, NULL,
+                                "dhetcd cluster # start those that do not answer; where they are lost for good: dhetcd "
+                                "rescue");
+        else
+                finding_command(f, NULL, "dhetcd cluster # shows what each member answers");
+}
+
+static void report_strangers(Examiner *e) {
+        const ViewCluster *c = &e->view->cluster;
+
+        for (const ViewStranger *s = c->strangers; s && s < c->strangers + c->n_strangers; s++) {
+                char address[ADDRESS_MAX];
+                uint16_t port;
+                bool has_address = address_from_url(s->url, address, &port) >= 0;
+                Finding *f;
+
+                f = finding_add(e, has_address ? address : NULL, s->url,
+                                "%s, an endpoint of this host's root client, answers as member %" PRIx64
+                                " of cluster %" PRIx64 ", which is not in the member list of %s, %" PRIx64,
+                                s->url, s->member_id, s->cluster_id,
+                                c->id_is_own ? "this host's cluster" : "the cluster that answered first",
+                                c->list->cluster_id);
+                if (c->id_is_own && has_address)
+                        finding_command(f, address,
+                                        "systemctl disable --now %s # if this host's cluster is the current one",
+                                        DH_ETCD_UNIT);
+                else
+                        finding_command(f, NULL, "dhetcd cluster # compare with the same command on each member");
+        }
+}
+
+/* A member of another cluster may also answer at a member's own URL. */
+static void report_impostors(Examiner *e) {
+        const ViewCluster *c = &e->view->cluster;
+        uint64_t expected = c->list ? c->list->cluster_id : 0;
+
+        FOREACH_VIEW_MEMBER(m, e->view) {
+                Finding *f;
+
+                if (!member_answers(m) || (m->id != 0 && m->id == e->view->job.leaving))
+                        continue;
+                expected = expected ?: m->status.cluster_id;
+                if (m->status.cluster_id == expected)
+                        continue;
+
+                f = finding_add(e, member_address(m), NULL, "it answers for cluster %" PRIx64 " instead of %" PRIx64,
+                                m->status.cluster_id, expected);
+                finding_command(f, NULL, "dhetcd cluster # compare with the same command on each member");
+        }
+}
+
+void check_split(Examiner *e) {
+        if (!e->view->cluster.id_is_own)
+                return;
+
+        report_strangers(e);
+        report_impostors(e);
+}
+
+/* Without a member of its own, this host cannot tell which of two clusters is meant. */
+void check_split_undecided(Examiner *e) {
+        if (e->view->cluster.id_is_own)
+                return;
+
+        report_strangers(e);
+        report_impostors(e);
+}
+
+void check_alarm(Examiner *e) {
+        _cleanup_free_ char *text = view_explain_alarms(e->view, /* by_address= */ e->moment != MOMENT_DOCTOR);
+        Finding *f;
+
+        if (!e->view->cluster.alarms)
+                return;
+
+        f = finding_add(e, NULL, NULL, "%s", text ?: e->view->cluster.alarms);
+        finding_command(f, NULL, "%s alarm list # in the end: alarm disarm", DH_ETCDCTL);
+        finding_message(f, "%s", text ?: e->view->cluster.alarms);
+}
+
+void check_removal_quorum(Examiner *e) {
+        const ViewMember *leaving = view_member_by_id(e->view, e->view->job.leaving);
+        size_t others = 0, healthy = 0;
+
+        FOREACH_VIEW_MEMBER(m, e->view) {
+                if (m->learner || m == leaving)
+                        continue;
+
+                others++;
+                healthy += member_works(m) && m->lag <= VOTER_LAG_MAX;
+        }
+        if (healthy < others / 2 + 1)
+                finding_add(
+                        e, NULL, NULL,
+                        "without %s the cluster would have %zu members, of which %zu are healthy and %zu are needed. "
+                        "Bring the others back first; see: dhetcd cluster",
+                        leaving ? member_label(leaving) : "the removed member", others, healthy, others / 2 + 1);
+}
+
+/* ---- data ---- */
+
+/* A member whose data differs is what a replacement is for. As the leader it would hand that data to the new node. */
+static bool is_being_replaced(const Examiner *e, const ViewMember *m) {
+        return e->moment == MOMENT_PREFLIGHT && m->id == e->view->job.leaving && m->id != e->view->cluster.leader;
+}
+
+void check_data(Examiner *e) {
+        const ViewMember *first_disputed = NULL;
+
+        FOREACH_VIEW_MEMBER(m, e->view) {
+                const char *label = member_label(m);
+                Finding *f;
+
+                if (m->data == DATA_DIFFERS && !is_being_replaced(e, m)) {
+                        f = finding_add(e, label, NULL,
+                                        "its data at revision %" PRId64 " differs from that of the majority",
+                                        e->view->cluster.data_revision);
+                        finding_command(f, NULL, "dhetcd remove %s # then add it again, and it gets the others' data",
+                                        shell_word(label, "ADDRESS"));
+                }
+                if (m->data == DATA_DISPUTED && !first_disputed) {
+                        first_disputed = m;
+                        f = finding_add(e, NULL, NULL,
+                                        "the voters have different data at revision %" PRId64
+                                        ", and no majority agrees",
+                                        e->view->cluster.data_revision);
+                        finding_command(f, NULL, "%s endpoint hashkv --cluster # remove the member whose data is wrong",
+                                        DH_ETCDCTL);
+                }
+        }
+}
+
+void check_data_unknown(Examiner *e) {
+        if (e->view->cluster.data_error)
+                add_unchecked(e, NULL, "whether all voters have the same data", e->view->cluster.data_error);
+}
+
+/* ---- members ---- */
+
+static bool has_data(const HostFacts *facts) {
+        return facts && streq(facts->data_directory.state, "in-use");
+}
+
+static bool unit_is_running(const HostFacts *facts) {
+        return facts && (streq(facts->unit.active_state, "active") || streq(facts->unit.active_state, "activating"));
+}
+
+/* Returns whether the member's host is known to have neither its data nor a running etcd. */
+static bool is_nowhere(const HostFacts *facts) {
+        return facts && !has_data(facts) && !unit_is_running(facts);
+}
+
+void check_dead_learner(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        bool never = member_never_started(m);
+        Finding *f;
+
+        if (!m->learner || member_answers(m))
+                return;
+
+        f = finding_add(e, m->address, NULL, "member %" PRIx64 " is a learner that %s%s", m->id,
+                        never ? "has never started" : "does not answer",
+                        has_data(facts) ? "; its data directory is in use" : "");
+        finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id);
+        if (never && !has_data(facts) && !unit_is_running(facts) && !a_job_may_be_at_work(e->view))
+                finding_fix(f, json_pack("{so}", "member", json_sprintf("%" PRIx64, m->id)));
+}
+
+void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        Finding *f;
+
+        if (!m->learner || !member_answers(m) || a_job_may_be_at_work(e->view))
+                return;
+
+        f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is at work", m->id);
+        finding_command(f, NULL,
+                        "%s member promote %" PRIx64 " # or, where it has not caught up: member remove %" PRIx64,
+                        DH_ETCDCTL, m->id, m->id);
+}
+
+/* A learner that the job has added and started has to answer for its clients and peers to be checked. */
+void check_new_learner(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        if (m->learner && !member_works(m))
+                finding_add(e, m->address, NULL, "the learner does not work: %s", m->error ?: "it follows no leader");
+}
+
+static void set_unhealthy_message(Finding *f, const ViewMember *m) {
+        if (f)
+                finding_message(f,
+                                "member %s is not healthy: %s. See: dhetcd doctor. Where it never comes back: dhetcd "
+                                "remove %s",
+                                m->address, m->error ?: f->evidence, m->address);
+}
+
+void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *what;
+        Finding *f;
+
+        if (m->learner || m->id == 0)
+                return;
+
+        if (m->health == MEMBER_OTHER)
+                what = "is answered for by another member";
+        else if (member_never_started(m))
+                what = "has never started, but votes";
+        else if (!member_answers(m) && is_nowhere(facts))
+                what = "votes, but its host has neither its data nor etcd running";
+        else
+                return;
+
+        f = finding_add(e, m->address, NULL, "member %" PRIx64 " %s", m->id, what);
+        finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id);
+        set_unhealthy_message(f, m);
+}
+
+void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *state = facts ? facts->unit.active_state : NULL;
+        Finding *f;
+
+        if (m->learner || member_answers(m) || member_never_started(m) || is_nowhere(facts))
+                return;
+
+        if (state)
+                f = finding_add(e, m->address, NULL, "%s; %s is %s there", m->error ?: "no answer", DH_ETCD_UNIT,
+                                state);
+        else
+                f = finding_add(e, m->address, NULL, "%s; the state of %s is unknown", m->error ?: "no answer",
+                                DH_ETCD_UNIT);
+        set_unhealthy_message(f, m);
+
+        if (!facts)
+                finding_command(f, NULL, "dhetcd remove %s # where that host never comes back", m->address);
+        else if (!unit_is_running(facts))
+                finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
+        else
+                finding_command(f, m->address, "journalctl -eu %s", DH_ETCD_UNIT);
+}
+
+/* Without a quorum no voter has a leader, which is one finding about the cluster. */
+void check_voter_behind(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        Finding *f;
+
+        if (m->learner || e->view->cluster.source != LIST_OF_QUORUM)
+                return;
+
+        if (m->health == MEMBER_NO_LEADER)
+                f = finding_add(e, m->address, NULL, "it follows no leader");
+        else if (member_works(m) && m->lag > VOTER_LAG_MAX)
+                f = finding_add(e, m->address, NULL, "it is %" PRIu64 " entries behind the leader", m->lag);
+        else if (m->health == MEMBER_ALARM && !e->view->cluster.alarms)
+                f = finding_add(e, m->address, NULL, "it reports: %s", m->status.errors);
+        else
+                return;
+
+        finding_command(f, m->address, "journalctl -eu %s", DH_ETCD_UNIT);
+        set_unhealthy_message(f, m);
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Room: etcd stops when its file system is full, and refuses writes when its database reaches the quota. */
+
+#include <inttypes.h>
+
+#include "subjects.h"
+
+#define MIB ((uint64_t) 1 << 20)
+#define WAL_FILE (64 * MIB)
+#define WAL_FILES_KEPT 7U  /* five old ones, the present one, and the next, which etcd makes ahead */
+#define WAL_FILES_AHEAD 2U /* old ones are purged only now and then */
+#define NEW_NODE_MARGIN (256 * MIB)
+
+static uint64_t larger(uint64_t a, uint64_t b) {
+        return a > b ? a : b;
+}
+
+static uint64_t bytes_of(int64_t fact) {
+        return fact > 0 ? (uint64_t) fact : 0;
+}
+
+/* Returns what a member's file system must keep free: the WAL files that it does not have yet, and a quarter more for
+ * the database. */
+static uint64_t reserve_of(const HostFacts *facts, uint64_t db_size) {
+        uint64_t used = bytes_of(facts->data_directory.used_bytes), all = WAL_FILES_KEPT * WAL_FILE;
+        uint64_t wal = used > db_size ? used - db_size : 0, missing = all > wal ? all - wal : 0;
+
+        return larger(missing, WAL_FILES_AHEAD * WAL_FILE) + larger(db_size / 4, 64 * MIB);
+}
+
+static bool has_data(const HostFacts *facts) {
+        return facts && streq(facts->data_directory.state, "in-use");
+}
+
+void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        uint64_t free_bytes, needed;
+        Finding *f;
+
+        if (!has_data(facts))
+                return;
+
+        free_bytes = bytes_of(facts->data_directory.free_bytes);
+        needed = reserve_of(facts, view_db_size(e->view));
+        if (free_bytes >= needed)
+                return;
+
+        f = finding_add(e, m->address, NULL,
+                        "the file system of %s has %" PRIu64 " MiB free; etcd needs %" PRIu64
+                        " MiB for its WAL files and for its database to grow",
+                        facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB);
+        finding_command(f, m->address, "df -h %s # make room there%s",
+                        shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
+                        facts->state_with_data ? "; dhetcd's backups in " DHETCD_STATE_DIR " are on it too" : "");
+}
+
+void check_backup_room(Examiner *e, const ViewHost *h) {
+        uint64_t db_size = view_db_size(e->view), free_bytes = bytes_of(h->facts.state_free_bytes);
+        uint64_t needed = db_size + db_size / 4 + 64 * MIB, reserve = reserve_of(&h->facts, db_size);
+
+        if (!h->this_host)
+                return;
+
+        if (free_bytes < needed)
+                finding_add(e, NULL, NULL,
+                            "this host: %s has %" PRIu64 " MiB free, %" PRIu64
+                            " MiB are needed for etcd's snapshot. Make room on its file system, see \"df -h %s\"",
+                            DHETCD_STATE_DIR, free_bytes / MIB, needed / MIB, DHETCD_STATE_DIR);
+        else if (h->facts.state_with_data && has_data(&h->facts) && free_bytes < db_size + reserve)
+                finding_add(
+                        e, NULL, NULL,
+                        "this host: %s is on the file system of etcd's data, which has %" PRIu64
+                        " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
+                        " MiB that it needs for its WAL files and for its database to grow. Make room, or keep fewer "
+                        "backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list",
+                        DHETCD_STATE_DIR, free_bytes / MIB, db_size / MIB, reserve / MIB);
+}
+
+/* A new node holds the database twice while it receives it. */
+void check_new_node_room(Examiner *e, const ViewHost *h) {
+        const char *id = e->view->job.vendor_cluster_id ?: "";
+        const json_t *place = json_object_get(h->facts.data_directories, id);
+        uint64_t free_bytes = bytes_of(json_get_integer(place, "free_bytes", h->facts.data_parent_free_bytes));
+        uint64_t needed = 2 * view_db_size(e->view) + NEW_NODE_MARGIN;
+
+        if (h->role == ROLE_JOINING && free_bytes < needed)
+                finding_add(e, h->address, NULL,
+                            "%" PRIu64 " MiB are free for etcd's data, %" PRIu64
+                            " MiB are needed. Make room on the file system of %s%s%s, see \"df -h\" there",
+                            free_bytes / MIB, needed / MIB, DH_ETCD_DATA_PARENT, place ? "/" : "", place ? id : "");
+}
+
+void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        Finding *f;
+
+        if (!m->has_metrics || m->metrics.quota == 0 || m->metrics.size <= m->metrics.quota / 10 * 9)
+                return;
+
+        f = finding_add(e, m->address, NULL,
+                        "the database has %" PRIu64 " MiB, and etcd refuses all writes at %" PRIu64 " MiB",
+                        m->metrics.size / MIB, m->metrics.quota / MIB);
+        finding_command(f, NULL, "%s endpoint status --cluster # compact and defrag, or raise quota-backend-bytes",
+                        DH_ETCDCTL);
+        if (f)
+                finding_message(
+                        f,
+                        "%s: %s. Make room with etcdctl.sh compact and defrag, or raise quota-backend-bytes in %s on "
+                        "every member and restart them one at a time",
+                        m->address, f->evidence, DH_ETCD_CONFIG);
+}

@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Why etcd does not start, or would not: the vendor's troubleshooting, and what a new node must be free of. */
+
+#include <arpa/inet.h>
+
+#include "subjects.h"
+
+#define LINE_CONTEXT 100
+
+/* ---- the vendor's troubleshooting ---- */
+
+void check_learner_state(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *id;
+        Finding *f;
+
+        if (!facts || !m->learner || member_works(m) || !streq(facts->config.initial_cluster_state, "new"))
+                return;
+
+        id = shell_word(facts->cluster_id, "ID");
+        f = finding_add(e, m->address, NULL, "%s: initial-cluster-state: new", DH_ETCD_CONFIG);
+        finding_command(f, m->address,
+                        "systemctl stop dh-etcd; sed -i 's/^initial-cluster-state:.*/initial-cluster-state: existing/' "
+                        "%s; mv %s/%s %s/%s.old; systemctl start dh-etcd",
+                        DH_ETCD_CONFIG, DH_ETCD_DATA_PARENT, id, DH_ETCD_DATA_PARENT, id);
+}
+
+void check_learner_data(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *path = facts ? facts->data_directory.path : NULL;
+        Finding *f;
+
+        if (!path || !m->learner || !member_never_started(m) || !streq(facts->data_directory.state, "in-use"))
+                return;
+
+        f = finding_add(e, m->address, NULL, "%s is not empty, but this member has never started", path);
+        finding_command(f, m->address, "systemctl stop dh-etcd; mv %s %s.old; systemctl start dh-etcd",
+                        shell_word(path, "DATA-DIR"), shell_word(path, "DATA-DIR"));
+}
+
+/* Adds a finding if a member that does not work has that text in its journal. The evidence is the newest such line,
+ * from a little before the text on. */
+static Finding *find_in_journal(Examiner *e, const ViewHost *h, const char *text) {
+        const char *found = NULL;
+        json_t *line;
+        size_t i;
+
+        if (streq(h->facts.unit.load_state, "not-found") || member_works(view_member_at(e->view, h->address)))
+                return NULL;
+
+        json_array_foreach (h->facts.journal, i, line) {
+                const char *whole = json_string_value(line), *at = whole ? strstr(whole, text) : NULL;
+
+                if (at)
+                        found = at - whole > LINE_CONTEXT ? at - LINE_CONTEXT : whole;
+        }
+        return found ? finding_add(e, h->address, NULL, "journal of dh-etcd: %.300s", found) : NULL;
+}
+
+void check_count_unequal(Examiner *e, const ViewHost *h) {
+        finding_command(find_in_journal(e, h, "member count is unequal"), h->address,
+                        "systemctl restart dh-etcd # once initial-cluster in %s has only the members", DH_ETCD_CONFIG);
+}
+
+void check_id_mismatch(Examiner *e, const ViewHost *h) {
+        const char *path = shell_word(h->facts.data_directory.path, "DATA-DIR");
+
+        finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
+                        "systemctl stop dh-etcd; sed -i 's/^initial-cluster-state:.*/initial-cluster-state: existing/' "
+                        "%s; mv %s %s.old; systemctl start dh-etcd",
+                        DH_ETCD_CONFIG, path, path);
+}
+
+/* Returns "PATH belongs to UID:GID" of the first entry that has another owner, or NULL. */
+static char *find_wrong_owner(const HostFacts *facts, json_int_t uid, json_int_t gid) {
+        const char *path = facts->data_directory.path ?: "";
+        json_t *owner;
+        size_t i;
+
+        json_array_foreach (facts->data_owners, i, owner) {
+                long long found_uid = json_get_integer(owner, "uid", -1),
+                          found_gid = json_get_integer(owner, "gid", -1);
+                const char *below = json_get_string(owner, "path") ?: "";
+
+                /* etcd gives the files below its directory the group that it runs with. */
+                if (found_uid != uid || (!*below && found_gid != gid))
+                        return format("%s%s%s belongs to %lld:%lld", path, *below ? "/" : "", below, found_uid,
+                                      found_gid);
+        }
+        if (facts->data_parent.uid >= 0 && json_array_size(facts->data_owners) > 0 &&
+            (facts->data_parent.uid != uid || facts->data_parent.gid != gid))
+                return format("%s belongs to %lld:%lld", DH_ETCD_DATA_PARENT, (long long) facts->data_parent.uid,
+                              (long long) facts->data_parent.gid);
+        return NULL;
+}
+
+void check_data_owner(Examiner *e, const ViewHost *h) {
+        _cleanup_free_ char *wrong = NULL;
+        Finding *f;
+
+        if (h->facts.etcd_uid < 0 || !h->admin.name)
+                return;
+
+        wrong = find_wrong_owner(&h->facts, h->facts.etcd_uid, h->admin.gid);
+        if (!wrong)
+                return;
+
+        f = finding_add(e, h->address, NULL, "%s, not to etcd (%lld) and the group of DH_ADMIN_USER (%u)", wrong,
+                        (long long) h->facts.etcd_uid, h->admin.gid);
+        finding_command(f, h->address, "chown etcd:%u %s; chown -R etcd:%u %s", h->admin.gid, DH_ETCD_DATA_PARENT,
+                        h->admin.gid, shell_word(h->facts.data_directory.path, "DATA-DIR"));
+        finding_fix(f, json_object());
+}
+
+/* ---- the unit ---- */
+
+static bool is_node(const ViewHost *h) {
+        return h->role != ROLE_BYSTANDER && h->role != ROLE_LEFT;
+}
+
+/* A mask is a link to /dev/null in the unit file's place, which the vendor's script does not remove. */
+void check_unit_masked(Examiner *e, const ViewHost *h) {
+        const char *file = h->facts.unit.unit_file_state ?: "";
+
+        if (is_node(h) && (strncmp(file, "masked", strlen("masked")) == 0 || streq(h->facts.unit.load_state, "masked")))
+                finding_add(e, h->address, NULL,
+                            "%s is masked there: it cannot be started. There: systemctl unmask%s %s", DH_ETCD_UNIT,
+                            streq(file, "masked-runtime") ? " --runtime" : "", DH_ETCD_UNIT);
+}
+
+/* Of an address in network order. */
+static int parse_address(const char *text, uint8_t ret[static 16]) {
+        if (inet_pton(AF_INET, text, ret) == 1)
+                return 4;
+        return inet_pton(AF_INET6, text, ret) == 1 ? 16 : 0;
+}
+
+/* "10.0.0.0/8" */
+static bool is_in_network(const char *address, char *network) {
+        char *slash = strchr(network, '/');
+        uint8_t w[16], n[16];
+        unsigned bits;
+        int size;
+
+        if (!slash)
+                return false;
+        *slash = '\0';
+        bits = (unsigned) strtoul(slash + 1, NULL, 10);
+        size = parse_address(network, n);
+        if (size == 0 || parse_address(address, w) != size || bits > (unsigned) size * 8)
+                return false;
+        return memcmp(w, n, bits / 8) == 0 && (bits % 8 == 0 || (w[bits / 8] ^ n[bits / 8]) >> (8 - bits % 8) == 0);
+}
+
+/* As Go's programs read NO_PROXY. */
+static bool is_exempt(const char *exempt, const char *address) {
+        _cleanup_free_ char *copy = strdup(exempt);
+        char *saved = NULL;
+
+        for (char *word = copy ? strtok_r(copy, ", \t", &saved) : NULL; word; word = strtok_r(NULL, ", \t", &saved))
+                if (streq(word, "*") || streq(word, address) || is_in_network(address, word))
+                        return true;
+        return false;
+}
+
+void check_proxy(Examiner *e, const ViewHost *h) {
+        if (!is_node(h) || !h->facts.proxy.exempt)
+                return;
+
+        FOREACH_VIEW_HOST(other, e->view) {
+                if (other == h || !is_node(other) || is_exempt(h->facts.proxy.exempt, other->address))
+                        continue;
+
+                finding_add(
+                        e, h->address, NULL,
+                        "HTTPS_PROXY is set there for %s, and NO_PROXY does not name %s: etcd would send to the proxy "
+                        "what is for that member. Add all members' addresses to NO_PROXY where the proxy is set "
+                        "(systemctl show-environment; systemctl cat %s; /etc/systemd/system.conf)",
+                        DH_ETCD_UNIT, other->address, DH_ETCD_UNIT);
+                return;
+        }
+}
+
+/* ---- a new node ---- */
+
+static bool unit_is_active(const HostFacts *facts) {
+        const char *state = facts->unit.active_state;
+
+        return streq(state, "active") || streq(state, "activating") || streq(state, "reloading");
+}
+
+void check_node_in_use(Examiner *e, const ViewHost *h) {
+        const char *id = e->view->job.vendor_cluster_id ?: "";
+        const json_t *place = json_object_get(h->facts.data_directories, id);
+
+        if (h->role != ROLE_JOINING)
+                return;
+
+        if (unit_is_active(&h->facts))
+                finding_add(e, h->address, NULL, "%s runs there already. Stop it with \"systemctl stop %s\"",
+                            DH_ETCD_UNIT, DH_ETCD_UNIT);
+        else if (h->facts.data_directory.refused)
+                finding_add(e, h->address, NULL, "%s", h->facts.data_directory.refused);
+        else if (streq(json_get_string(place, "state"), "in-use") && !e->view->job.move_data_aside)
+                finding_add(
+                        e, h->address, NULL,
+                        "the data directory %s/%s is not empty, etcd would not join with it (page, Troubleshooting). "
+                        "Check what is in it, or add the node with --move-data-aside",
+                        DH_ETCD_DATA_PARENT, id);
+}
+
+void check_port_in_use(Examiner *e, const ViewHost *h) {
+        long long port = json_integer_value(json_array_get(h->facts.listening, 0));
+
+        if (h->role == ROLE_JOINING && port != 0 && !unit_is_active(&h->facts))
+                finding_add(e, h->address, NULL,
+                            "something listens on port %lld already. Find it with \"ss -lptn 'sport = :%lld'\" there",
+                            port, port);
+}

@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Every check, and what its findings mean at each moment. The rows are in the order in which one would act: an earlier
+ * finding may be the cause of a later one.
+ *
+ * R refuses: the job does not begin, or is rolled back at the gate. After the point of no return the job tries again,
+ * and
+ *   is stuck if the finding lasts.
+ * N does the same with a finding that the preflight did not have. After the point of no return the job ends as failed
+ * if
+ *   it lasts, and unlocks its hosts.
+ * W warns. */
+
+#include <errno.h>
+
+#include "subjects.h"
+
+#define _ EFFECT_IGNORE
+#define W EFFECT_WARN
+#define N EFFECT_IF_NEW
+#define R EFFECT_REFUSE
+
+/* clang-format off */
+const Check checks[] = {
+        /*                                     preflight
+         *                                     |  gate
+         *                                     |  |  verify
+         *                                     |  |  |  removal
+         *                                     |  |  |  |  shrunk
+         *                                     |  |  |  |  |  backup
+         *                                     |  |  |  |  |  |  doctor */
+        { "cluster-split",        "error",   { R, N, N, W, W, W, W }, -EUCLEAN,
+          "Two clusters answer at the endpoints that clients use", .once = check_split },
+        { "cluster-split",        "error",   { R, R, R, R, W, R, W }, -EUCLEAN,
+          "Two clusters answer, and this host has no running member to tell which is the current one",
+          .once = check_split_undecided },
+        { "host-silent",          "error",   { R, R, R, _, W, _, W }, -EHOSTUNREACH,
+          "A host cannot be examined", .once = check_host_silent },
+        { "root-client-missing",  "error",   { _, _, _, _, _, _, W }, -ENOENT,
+          "The root client, which is needed to ask etcd anything, is not there", .host = check_root_client },
+        { "cluster-silent",       "error",   { _, _, _, _, _, _, W }, -EHOSTDOWN,
+          "The cluster has no quorum, or cannot be reached", .once = check_cluster_silent },
+        { "alarm",                "error",   { R, R, R, W, W, W, W }, -EUCLEAN,
+          "etcd has raised an alarm", .once = check_alarm },
+        { "data-differs",         "error",   { R, _, N, W, W, W, W }, -EUCLEAN,
+          "The voters do not have the same data", .once = check_data },
+        { "lock-left",            "error",   { _, _, _, _, _, _, W }, -EBUSY,
+          "A host is locked by a job that is not open", .host = check_lock_left },
+        { "job-stuck",            "error",   { _, _, _, _, _, _, W }, -EBUSY,
+          "A job is stuck", .host = check_job_stuck },
+        { "job-open",             "note",    { _, _, _, _, _, _, W }, -EBUSY,
+          "A job is at work: what else is found may be its doing", .host = check_job_open },
+        { "dead-learner",         "error",   { _, _, _, _, _, _, W }, -EBUSY,
+          "A learner was left behind: until it is removed no other can be added", .member = check_dead_learner },
+        { "dead-learner",         "error",   { _, R, _, _, _, _, _ }, -EHOSTDOWN,
+          "The new node does not work", .member = check_new_learner },
+        { "learner-left",         "warning", { _, _, _, _, _, _, W }, -EBUSY,
+          "A learner was not promoted", .member = check_learner_left },
+        { "phantom-voter",        "error",   { R, R, W, _, _, _, W }, -EHOSTDOWN,
+          "A member counts for the quorum, but is nowhere", .member = check_phantom_voter },
+        { "voter-silent",         "error",   { R, R, W, _, _, _, W }, -EHOSTDOWN,
+          "A member does not answer", .member = check_voter_silent },
+        { "voter-behind",         "error",   { R, R, W, _, _, _, W }, -EHOSTDOWN,
+          "A member does not keep up with the leader", .member = check_voter_behind },
+        { "removal-quorum",       "error",   { _, _, _, R, R, _, _ }, -EHOSTDOWN,
+          "Too few healthy members would remain", .once = check_removal_quorum },
+        { "peer-unreachable",     "error",   { W, N, N, W, W, _, W }, -EHOSTUNREACH,
+          "Two members cannot talk to each other, so the cluster may not survive the failure of a third",
+          .host = check_peers },
+        { "node-unreachable",     "error",   { R, _, _, _, _, _, _ }, -EHOSTUNREACH,
+          "A firewall stands between a new node and another host", .host = check_new_node_paths },
+        { "client-broken",        "error",   { W, N, N, W, N, _, W }, -EUCLEAN,
+          "Deephaven's clients cannot use the cluster with these files", .host = check_clients_broken },
+        { "client-incomplete",    "warning", { W, N, N, W, W, _, W }, -EUCLEAN,
+          "Clients do not know every member, so they may not survive the failure of another",
+          .host = check_clients_incomplete },
+        { "client-left-over",     "warning", { W, _, W, W, W, _, W }, -EUCLEAN,
+          "Clients list an endpoint that is gone", .host = check_clients_left_over },
+        { "version-mixed",        "warning", { R, R, W, _, _, _, W }, -EUCLEAN,
+          "Members run different minor versions of etcd", .once = check_minor_versions },
+        { "version-mixed",        "warning", { W, _, W, _, _, _, W }, -EUCLEAN,
+          "Members run different versions of etcd", .once = check_patch_levels },
+        { "version-too-old",      "error",   { R, _, _, _, _, _, _ }, -EOPNOTSUPP,
+          "This version of etcd cannot add a node safely", .member = check_version_too_old },
+        { "version-hazard",       "note",    { _, _, _, _, _, _, W }, -EUCLEAN,
+          "Something is known to go wrong with this version of etcd", .once = check_version_hazards },
+        { "dhetcd-version",       "warning", { R, _, _, R, _, _, W }, -EUCLEAN,
+          "Hosts have different versions of dhetcd", .host = check_dhetcd_version },
+        { "host-unfit",           "error",   { R, _, _, R, _, _, _ }, -EPERM,
+          "A job cannot work on this host", .host = check_host_unfit },
+        { "clock",                "error",   { R, _, _, _, _, _, _ }, -ETIME,
+          "A host's clock is wrong", .host = check_clock },
+        { "admin-user-unset",     "error",   { R, _, _, _, _, _, W }, -ENODATA,
+          "DH_ADMIN_USER is not known", .host = check_admin_unset },
+        { "admin-user-differs",   "error",   { R, _, _, _, _, _, W }, -EUCLEAN,
+          "DH_ADMIN_USER is not the same on every host", .host = check_admin_differs },
+        { "unit-masked",          "error",   { R, _, _, _, _, _, _ }, -EPERM,
+          "etcd cannot be started", .host = check_unit_masked },
+        { "proxy",                "error",   { R, _, _, _, _, _, _ }, -EHOSTUNREACH,
+          "etcd would talk to other members through a proxy", .host = check_proxy },
+        { "node-in-use",          "error",   { R, _, _, _, _, _, _ }, -ENOTEMPTY,
+          "A new node has an etcd of its own", .host = check_node_in_use },
+        { "port-in-use",          "error",   { R, _, _, _, _, _, _ }, -EADDRINUSE,
+          "A port of etcd is taken on a new node", .host = check_port_in_use },
+        { "learner-state-new",    "error",   { _, _, _, _, _, _, W }, -EUCLEAN,
+          "A learner with the state \"new\" makes a cluster of its own instead of joining; etcd hangs",
+          .member = check_learner_state },
+        { "learner-data-left",    "error",   { _, _, _, _, _, _, W }, -EUCLEAN,
+          "A learner does not join with data of before", .member = check_learner_data },
+        { "member-count-unequal", "error",   { _, _, _, _, _, _, W }, -EUCLEAN,
+          "initial-cluster has entries that are not members", .host = check_count_unequal },
+        { "cluster-id-mismatch",  "error",   { _, _, _, _, _, _, W }, -EUCLEAN,
+          "etcd here has made, or was in, another cluster", .host = check_id_mismatch },
+        { "data-owner",           "error",   { _, _, _, _, _, _, W }, -EACCES,
+          "etcd cannot use its data directory", .host = check_data_owner },
+        { "config-unusable",      "error",   { R, R, W, _, _, _, W }, -EUCLEAN,
+          "A member has no usable config.yaml", .member = check_config_unusable },
+        { "config-list",          "warning", { _, _, _, _, _, _, W }, -EUCLEAN,
+          "initial-cluster is not the member list", .member = check_config_list },
+        { "config-state",         "warning", { _, _, _, _, _, _, W }, -EUCLEAN,
+          "initial-cluster-state is left from the addition", .member = check_config_state },
+        { "config-own",           "error",   { R, R, W, _, _, _, W }, -EUCLEAN,
+          "config.yaml is not this member's", .member = check_config_own },
+        { "config-strict",        "warning", { W, _, _, _, _, _, W }, -EUCLEAN,
+          "etcd would accept changes of members that cost the quorum", .host = check_config_strict },
+        { "config-force",         "error",   { R, _, _, _, _, _, W }, -EUCLEAN,
+          "At its next start etcd would leave all other members", .host = check_config_force },
+        { "settings-differ",      "warning", { W, _, W, _, _, _, W }, -EUCLEAN,
+          "Members have different settings", .host = check_member_settings },
+        { "settings-differ",      "warning", { _, R, N, _, _, _, _ }, -EUCLEAN,
+          "A new node does not have the members' settings", .host = check_new_node_settings },
+        { "certificate-ends",     "warning", { W, _, _, _, _, _, W }, -EKEYEXPIRED,
+          "A certificate expires soon", .host = check_certificate_expires },
+        { "certificate-ended",    "error",   { R, _, _, _, _, _, W }, -EKEYEXPIRED,
+          "A certificate is not valid", .host = check_certificate_invalid },
+        { "package-stale",        "warning", { _, _, _, _, _, _, W }, -EUCLEAN,
+          "The configuration package does not name the present members", .host = check_package },
+        { "cnf-stale",            "warning", { _, _, _, _, _, _, W }, -EUCLEAN,
+          "cluster.cnf does not name the present members, and the installer will fail", .host = check_cnf },
+        { "room-low",             "warning", { W, _, W, _, _, _, W }, -ENOSPC,
+          "etcd stops when its file system is full", .member = check_member_room },
+        { "room-for-backup",      "error",   { R, _, _, R, _, R, _ }, -ENOSPC,
+          "There is no room for a backup", .host = check_backup_room },
+        { "room-for-data",        "error",   { R, _, _, _, _, _, _ }, -ENOSPC,
+          "A new node has no room for etcd's data", .host = check_new_node_room },
+        { "database-full",        "warning", { R, _, W, _, _, _, W }, -ENOSPC,
+          "The database is close to its quota", .member = check_quota },
+        { "not-checked",          "warning", { R, R, N, W, W, _, W }, -ENODATA,
+          "Something could not be checked", .host = check_survey_failed },
+        { "not-checked",          "warning", { W, _, W, W, W, W, W }, -ENODATA,
+          "Something could not be checked", .once = check_data_unknown },
+        { "not-checked",          "warning", { W, _, _, _, _, _, _ }, -ENODATA,
+          "Something could not be checked", .host = check_version_unknown },
+        { "not-checked",          "warning", { W, _, W, _, _, _, W }, -ENODATA,
+          "Something could not be checked", .member = check_settings_unknown },
+        { "not-checked",          "warning", { _, _, _, _, _, _, W }, -ENODATA,
+          "Something could not be checked", .host = check_vendor_files_unknown },
+};
+/* clang-format on */
+
+const size_t n_checks = ELEMENTSOF(checks);

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Whether the package and cluster.cnf name the members that exist. The vendor's installer goes by them. */
+
+#include "deephaven/cnf/cluster-cnf.h"
+#include "subjects.h"
+
+static bool is_started_voter(const ViewMember *m) {
+        return !m->learner && !member_never_started(m) && member_address(m);
+}
+
+/* While a job is at work, or without a quorum, the member list is not the one that the files should have. */
+static bool is_settled(const View *v) {
+        return v->cluster.source == LIST_OF_QUORUM && !a_job_may_be_at_work(v);
+}
+
+static bool is_host_of_member(const View *v, const ViewHost *h) {
+        const ViewMember *m = view_member_at(v, h->address);
+
+        return m && is_started_voter(m);
+}
+
+/* ---- the package ---- */
+
+static void report_package(Examiner *e, const ViewHost *h, const char *what, const char *address) {
+        Finding *f = finding_add(e, h->address, address, "the client folders in %s %s %s", DH_PACKAGE, what, address);
+
+        finding_command(f, h->address, "tar -tzf %s # unpack no clients from it until the installer has made a new one",
+                        DH_PACKAGE);
+}
+
+/* An endpoint with a name may stand for any member. */
+void check_package(Examiner *e, const ViewHost *h) {
+        _cleanup_json_ json_t *addresses = json_array();
+        const json_t *endpoints = h->survey.package.endpoints;
+        bool has_names = false;
+        json_t *url;
+        size_t i;
+
+        if (json_array_size(endpoints) == 0 || !is_settled(e->view))
+                return;
+
+        json_array_foreach (endpoints, i, url) {
+                char address[ADDRESS_MAX];
+                uint16_t port;
+
+                if (address_from_url(json_string_value(url) ?: "", address, &port) < 0) {
+                        has_names = true;
+                        continue;
+                }
+                if (!view_member_at(e->view, address))
+                        report_package(e, h, "list an address that no member has,", address);
+                (void) json_array_append_new(addresses, json_string(address));
+        }
+
+        FOREACH_VIEW_MEMBER(m, e->view)
+        if (!has_names && is_started_voter(m) && !json_has_string(addresses, m->address))
+                report_package(e, h, "lack the member", m->address);
+}
+
+/* ---- cluster.cnf ---- */
+
+/* A host may have several addresses, and the installer may know it by another one than etcd. */
+static bool names_member(const View *v, const json_t *node, const ViewMember *m) {
+        const HostFacts *facts = view_facts(v, m->address);
+        json_t *address;
+        size_t i;
+
+        json_array_foreach (json_object_get(node, "addresses"), i, address)
+                if (streq(json_string_value(address), m->address) ||
+                    (facts && json_has_string(facts->addresses, json_string_value(address))))
+                        return true;
+        return false;
+}
+
+static bool is_resolved(const json_t *node) {
+        return json_array_size(json_object_get(node, "addresses")) > 0;
+}
+
+static const json_t *find_unresolved(const json_t *nodes) {
+        for (size_t i = 0; i < json_array_size(nodes); i++)
+                if (!is_resolved(json_array_get(nodes, i)))
+                        return json_array_get(nodes, i);
+        return NULL;
+}
+
+static bool lists_member(const View *v, const json_t *nodes, const ViewMember *m) {
+        for (size_t i = 0; i < json_array_size(nodes); i++)
+                if (names_member(v, json_array_get(nodes, i), m))
+                        return true;
+        return false;
+}
+
+static bool is_member(const View *v, const json_t *node) {
+        FOREACH_VIEW_MEMBER(m, v)
+        if (member_address(m) && names_member(v, node, m))
+                return true;
+        return false;
+}
+
+static void report_cnf(Examiner *e, const ViewHost *h, const char *what, const char *verb, char *const *addresses) {
+        _cleanup_free_ char *list = strv_join(addresses, " ");
+        const char *dir = shell_word(e->view->installer_dir, "INSTALLER-FOLDER");
+        Finding *f;
+
+        if (!addresses)
+                return;
+
+        f = finding_add(e, h->address, verb, "%s %s: %s", CNF_INSTALLED, what, list ?: "?");
+        finding_command(f, NULL, "dhetcd cnf %s --installer-dir=%s %s && dhetcd install --installer-dir=%s", verb, dir,
+                        list ?: "ADDRESS", dir);
+}
+
+/* The installer gives all hosts the same file, so a fault is reported for the first host that has it. */
+static bool is_reported(const Examiner *e, const ViewHost *h) {
+        for (const ViewHost *other = e->view->hosts; other < h; other++)
+                if (is_host_of_member(e->view, other) && json_equal(other->survey.cnf.nodes, h->survey.cnf.nodes))
+                        return true;
+        return false;
+}
+
+void check_cnf(Examiner *e, const ViewHost *h) {
+        _cleanup_strv_ char **strangers = NULL, **missing = NULL;
+        const json_t *nodes = h->survey.cnf.nodes;
+        json_t *node;
+        size_t i;
+
+        if (!json_is_array(nodes) || !is_settled(e->view) || !is_host_of_member(e->view, h) || is_reported(e, h))
+                return;
+
+        json_array_foreach (nodes, i, node) {
+                const char *address = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
+
+                if (address && !is_member(e->view, node) && strv_append(&strangers, shell_word(address, "ADDRESS")) < 0)
+                        e->out_of_memory = true;
+        }
+        report_cnf(e, h, "has etcd nodes that are not members", "remove", strangers);
+
+        if (find_unresolved(nodes))
+                return;
+
+        FOREACH_VIEW_MEMBER(m, e->view)
+        if (is_started_voter(m) && !lists_member(e->view, nodes, m) && strv_append(&missing, m->address) < 0)
+                e->out_of_memory = true;
+        report_cnf(e, h, "has no etcd node for these members", "add", missing);
+}
+
+void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
+        const json_t *unresolved = find_unresolved(h->survey.cnf.nodes);
+        _cleanup_free_ char *why = NULL;
+
+        if (h->survey.package.error)
+                add_unchecked(e, h->address, DH_PACKAGE, h->survey.package.error);
+        if (h->survey.cnf.error)
+                add_unchecked(e, h->address, CNF_INSTALLED, h->survey.cnf.error);
+        if (!unresolved)
+                return;
+
+        why = format("the name of its etcd node %s does not resolve there",
+                     SHORT(json_get_string(unresolved, "host") ?: "?"));
+        add_unchecked(e, h->address, CNF_INSTALLED, why ?: "a name does not resolve");
+}

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Compares the voters' data by HashKV. */
+
+#include "gather.h"
+
+#include "basic/error.h"
+
+#define ROUNDS 4U
+#define HASH_BYTES_PER_SEC (20U << 20) /* what a slow disk still reads */
+
+typedef struct Hashed {
+        ViewMember *member;
+        EtcdHash hash;
+        bool lacks; /* it has applied the entries of that revision, and does not have the revision */
+} Hashed;
+
+typedef struct Round {
+        int64_t revision; /* 0: each voter's newest */
+        uint64_t index;   /* a raft index that includes the revision */
+        Hashed *voters;
+        size_t n;
+} Round;
+
+static int find_newest_revision(Work *w, Round *round, char **reterr) {
+        for (size_t i = 0; i < round->n; i++) {
+                _cleanup_(etcd_status_done) EtcdStatus status = {};
+                int r;
+
+                r = etcd_status(w->etcd, round->voters[i].member->endpoint, ETCD_TIMEOUT, &status, reterr);
+                if (r < 0)
+                        return r;
+
+                if (status.revision > round->revision)
+                        round->revision = status.revision;
+                if (status.raft_index > round->index)
+                        round->index = status.raft_index;
+        }
+        return 0;
+}
+
+/* Waits until the voter has the revision. etcd counts an entry as applied a moment before its revision shows, so only a
+ * lack that lasts is one. */
+static int wait_for_revision(Work *w, const Round *round, Hashed *voter, char **reterr) {
+        uint64_t deadline = now_boot() + 2 * USEC_PER_SEC;
+
+        for (;;) {
+                _cleanup_(etcd_status_done) EtcdStatus status = {};
+                int r;
+
+                r = etcd_status(w->etcd, voter->member->endpoint, ETCD_TIMEOUT, &status, reterr);
+                if (r < 0)
+                        return r;
+                if (status.revision >= round->revision)
+                        return 0;
+
+                if (now_boot() >= deadline) {
+                        if (status.raft_applied_index < round->index)
+                                return fail(reterr, -EAGAIN, "%s is behind the others", member_label(voter->member));
+                        voter->lacks = true;
+                        return 0;
+                }
+
+                r = work_sleep(w, POLL_INTERVAL / 10);
+                if (r < 0)
+                        return r;
+        }
+}
+
+static int hash_voters(Work *w, const View *v, Round *round, char **reterr) {
+        uint64_t timeout = ETCD_TIMEOUT + view_db_size(v) / HASH_BYTES_PER_SEC * USEC_PER_SEC;
+        const EtcdHash *first = NULL;
+
+        for (Hashed *voter = round->voters; voter < round->voters + round->n; voter++) {
+                int r;
+
+                voter->lacks = false;
+                r = round->revision > 0 ? wait_for_revision(w, round, voter, reterr) : 0;
+                if (r < 0)
+                        return r;
+                if (voter->lacks)
+                        continue;
+
+                r = etcd_hash_kv(w->etcd, voter->member->endpoint, round->revision, timeout, &voter->hash, reterr);
+                if (r < 0)
+                        return r;
+
+                first = first ?: &voter->hash;
+                if (voter->hash.compact_revision != first->compact_revision)
+                        return fail(reterr, -EAGAIN, "the voters have compacted their history to different revisions");
+                if (round->revision == 0 && voter->hash.revision != first->revision)
+                        return fail(reterr, -EAGAIN, "clients wrote while the voters' data was compared");
+        }
+        return 0;
+}
+
+static bool agree(const Hashed *a, const Hashed *b) {
+        return a->lacks == b->lacks && (a->lacks || a->hash.hash == b->hash.hash);
+}
+
+static size_t count_agreeing(const Round *round, const Hashed *voter) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < round->n; i++)
+                n += agree(round->voters + i, voter);
+        return n;
+}
+
+static void judge_voters(Work *w, const Round *round) {
+        const Hashed *majority = NULL;
+
+        for (size_t i = 0; i < round->n; i++)
+                if (count_agreeing(round, round->voters + i) > round->n / 2)
+                        majority = round->voters + i;
+
+        for (const Hashed *voter = round->voters; voter < round->voters + round->n; voter++) {
+                Host *h = work_find_member(w, voter->member->id);
+
+                if (!majority)
+                        voter->member->data = DATA_DISPUTED;
+                else
+                        voter->member->data = agree(voter, majority) ? DATA_AGREES : DATA_DIFFERS;
+                if (h)
+                        h->diverged = voter->member->data == DATA_DIFFERS;
+        }
+}
+
+/* etcd refuses to hash at the revision to which it has compacted, which on an idle cluster is the newest. So every
+ * other round names no revision. */
+static int run_round(Work *w, View *v, unsigned number, Round *round, char **reterr) {
+        int r;
+
+        round->revision = 0;
+        if (number % 2 == 0) {
+                r = find_newest_revision(w, round, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = hash_voters(w, v, round, reterr);
+        if (r < 0)
+                return r;
+
+        v->cluster.data_revision = round->revision ?: round->voters[0].hash.revision;
+        judge_voters(w, round);
+        return 0;
+}
+
+int view_compare_data(Work *w, View *v) {
+        _cleanup_free_ Hashed *voters = calloc(v->cluster.n_members + 1, sizeof(Hashed));
+        Round round = { .voters = voters };
+
+        if (!voters)
+                return -ENOMEM;
+
+        FOREACH_VIEW_MEMBER(m, v)
+        if (!m->learner && member_works(m))
+                voters[round.n++].member = m;
+        if (round.n < 2)
+                return 0;
+
+        for (unsigned number = 0; number < ROUNDS; number++) {
+                _cleanup_free_ char *why = NULL;
+                int r;
+
+                free(TAKE_PTR(v->cluster.data_error));
+                r = run_round(w, v, number, &round, &why);
+                if (r >= 0 || r == -ECANCELED || r == -ENOMEM)
+                        return r;
+
+                v->cluster.data_error = strdup(error_text(why, r));
+                if (!v->cluster.data_error)
+                        return -ENOMEM;
+                if (r == -ETIMEDOUT)
+                        break;
+
+                r = work_sleep(w, number * POLL_INTERVAL);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Tells each host what to try, and keeps its answer. */
+
+#include "gather.h"
+
+#include "basic/error.h"
+#include "jobs/core/hosts.h"
+#include "jobs/install/cnf-status.h"
+#include "jobs/steps/finish.h"
+
+typedef struct Survey {
+        View *view;
+        SurveyFlags flags;
+} Survey;
+
+/* A member without a leader still shows whether its peer port can be reached. */
+static bool runs(const ViewMember *m) {
+        return m && m->peer_url && m->health > MEMBER_OTHER;
+}
+
+static bool has_not_started(const View *v, const ViewHost *h) {
+        return h->role == ROLE_JOINING && !runs(view_member_at(v, h->address));
+}
+
+/* Another job may be about to start etcd on a host that it has locked, so no listener takes the ports there. */
+static bool listens(const View *v, const ViewHost *h) {
+        return has_not_started(v, h) && h->facts.answer && (!h->facts.lock.job || streq(h->facts.lock.job, v->job.id));
+}
+
+static int add_peer(json_t *peers, const char *url, bool tls, bool listener) {
+        json_t *peer = json_pack("{ss sb sb}", "url", url, "tls", (int) tls, "listener", (int) listener);
+
+        return json_array_append_new(peers, peer) < 0 ? -ENOMEM : 0;
+}
+
+static int add_port_of_new_node(json_t *peers, const View *v, const ViewHost *node, uint16_t port) {
+        _cleanup_free_ char *url = address_url(node->address, port);
+
+        return url ? add_peer(peers, url, /* tls= */ false, listens(v, node)) : -ENOMEM;
+}
+
+static bool is_peer(const Survey *s, const ViewHost *h) {
+        if (has_not_started(s->view, h))
+                return s->flags & SURVEY_NEW_NODES;
+
+        return runs(view_member_at(s->view, h->address)) && h->facts.has_config;
+}
+
+/* Each present or future member tries the peer port of every other. This host, which asks etcd, also tries the client
+ * port of the new nodes. */
+static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
+        const View *v = s->view;
+        int r;
+
+        FOREACH_VIEW_MEMBER(m, v) {
+                if (!is_peer(s, from) || !runs(m) || streq(m->address, from->address))
+                        continue;
+
+                r = add_peer(peers, m->peer_url, /* tls= */ !has_not_started(v, from), /* listener= */ false);
+                if (r < 0)
+                        return r;
+        }
+
+        FOREACH_VIEW_HOST(node, v) {
+                if (!(s->flags & SURVEY_NEW_NODES) || node == from || !has_not_started(v, node))
+                        continue;
+
+                r = is_peer(s, from) ? add_port_of_new_node(peers, v, node, DH_ETCD_PEER_PORT) : 0;
+                if (r < 0)
+                        return r;
+
+                r = from->this_host ? add_port_of_new_node(peers, v, node, DH_ETCD_CLIENT_PORT) : 0;
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static json_t *listener_request(const Survey *s, const ViewHost *node) {
+        int connections = 1; /* to the client port */
+
+        if (!listens(s->view, node))
+                return NULL;
+
+        FOREACH_VIEW_HOST(h, s->view)
+        connections += h != node && is_peer(s, h);
+        return json_pack("{ss si}", "address", node->address, "connections", connections);
+}
+
+/* Clients do not try endpoints that are known not to answer: other checks report those members. */
+static json_t *clients_request(const View *v) {
+        _cleanup_json_ json_t *skip = json_array();
+
+        FOREACH_VIEW_MEMBER(m, v)
+        if (!member_answers(m) && member_address(m) && json_array_append_new(skip, json_string(m->address)) < 0)
+                return NULL;
+        FOREACH_VIEW_HOST(h, v)
+        if (has_not_started(v, h) && json_array_append_new(skip, json_string(h->address)) < 0)
+                return NULL;
+
+        return json_pack("{sO sb}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM);
+}
+
+/* A new node has no unit yet. The vendor's script will make it the same one as on the members. */
+static const char *etcd_program(const View *v, const ViewHost *node) {
+        if (node->facts.unit.program)
+                return node->facts.unit.program;
+
+        FOREACH_VIEW_HOST(h, v)
+        if (h->facts.unit.program && view_member_at(v, h->address))
+                return h->facts.unit.program;
+        return NULL;
+}
+
+static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost *host, json_t **ret) {
+        _cleanup_json_ json_t *peers = json_array(), *configure = NULL;
+        bool vendor_files = s->flags & SURVEY_VENDOR_FILES, new_node = has_not_started(s->view, host);
+        int r;
+
+        r = list_peers(s, host, peers);
+        if (r < 0)
+                return r;
+
+        if (s->flags & SURVEY_FUTURE_FILES) {
+                r = finish_request(w, h, &configure);
+                if (r < 0)
+                        return r;
+        }
+
+        *ret = json_pack("{sO so so* ss* sO* ss* sb sb}", "peers", peers, "clients", clients_request(s->view), "listen",
+                         listener_request(s, host), "etcd", new_node ? etcd_program(s->view, host) : NULL, "configure",
+                         configure, "job", configure ? w->job : NULL, "package", (int) vendor_files, "cnf",
+                         (int) vendor_files);
+        return *ret ? 0 : -ENOMEM;
+}
+
+static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
+        const Survey *s = userdata;
+        ViewHost *host = view_host(s->view, h->address);
+        json_t *request, *answer;
+        int r;
+
+        if (!host || !host->facts.answer)
+                return 0;
+        if (has_not_started(s->view, host) && !(s->flags & SURVEY_NEW_NODES))
+                return 0;
+
+        r = make_request(w, s, h, host, &request);
+        if (r < 0)
+                return r;
+
+        view_survey_done(&host->survey);
+        r = host_survey(h->client, request, &answer, &host->survey.error);
+        if (r == -ECANCELED || r == -ENOMEM)
+                return r;
+        if (r < 0) {
+                host->survey.error = host->survey.error ?: strdup(strerror(-r));
+                return host->survey.error ? 0 : -ENOMEM;
+        }
+
+        return view_survey_read(answer, &host->survey);
+}
+
+int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
+        if (!v->cluster.list) /* nothing is known that an answer could be compared with */
+                return 0;
+
+        if ((flags & SURVEY_VENDOR_FILES) && !v->installer_dir)
+                v->installer_dir = find_installer_dir();
+
+        return query_hosts(w, survey_host, &(Survey){ v, flags });
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "view.h"
+
+#include "jobs/cluster/alarm.h"
+
+#define LINKED_VOTERS_MAX 16U /* the subsets of so many voters are tried */
+
+void view_cluster_done(ViewCluster *c) {
+        for (size_t i = 0; i < c->n_members; i++) {
+                etcd_status_done(&c->members[i].status);
+                free(c->members[i].endpoint);
+                free(c->members[i].error);
+        }
+        for (size_t i = 0; i < c->n_strangers; i++)
+                free(c->strangers[i].url);
+        free(c->members);
+        free(c->strangers);
+        etcd_members_free(c->list);
+        strv_free(c->endpoints);
+        free(c->error);
+        free(c->alarms);
+        free(c->data_error);
+        *c = (ViewCluster){};
+}
+
+void view_hosts_done(View *v) {
+        FOREACH_VIEW_HOST(h, v) {
+                host_facts_done(&h->facts);
+                free(h->error);
+                free(h->admin.name);
+                free(h->admin_error);
+                view_survey_done(&h->survey);
+        }
+        free(TAKE_PTR(v->hosts));
+        v->n_hosts = 0;
+}
+
+void view_done(View *v) {
+        view_cluster_done(&v->cluster);
+        view_hosts_done(v);
+        free(TAKE_PTR(v->installer_dir));
+}
+
+ViewHost *view_host(const View *v, const char *address) {
+        FOREACH_VIEW_HOST(h, v)
+        if (streq(h->address, address))
+                return h;
+        return NULL;
+}
+
+ViewHost *view_this_host(const View *v) {
+        FOREACH_VIEW_HOST(h, v)
+        if (h->this_host)
+                return h;
+        return NULL;
+}
+
+const HostFacts *view_facts(const View *v, const char *address) {
+        const ViewHost *h = view_host(v, address);
+
+        return h && json_is_object(h->facts.answer) ? &h->facts : NULL;
+}
+
+ViewMember *view_member_at(const View *v, const char *address) {
+        FOREACH_VIEW_MEMBER(m, v)
+        if (address && streq(member_address(m), address))
+                return m;
+        return NULL;
+}
+
+ViewMember *view_member_by_id(const View *v, uint64_t id) {
+        FOREACH_VIEW_MEMBER(m, v)
+        if (id != 0 && m->id == id)
+                return m;
+        return NULL;
+}
+
+const char *member_label(const ViewMember *m) {
+        if (m->address[0])
+                return m->address;
+        if (m->name && m->name[0])
+                return m->name;
+        if (m->peer_url)
+                return m->peer_url;
+        return m->endpoint ?: "a member";
+}
+
+size_t view_voters(const View *v) {
+        size_t n = 0;
+
+        FOREACH_VIEW_MEMBER(m, v)
+        n += !m->learner;
+        return n;
+}
+
+bool view_quorum_is_lost(const View *v) {
+        size_t alive = 0;
+
+        if (v->cluster.source != LIST_OF_ONE_MEMBER)
+                return false;
+
+        FOREACH_VIEW_MEMBER(m, v)
+        alive += !m->learner && !m->silent && m->health != MEMBER_NOT_STARTED;
+        return alive < view_voters(v) / 2 + 1;
+}
+
+uint64_t view_db_size(const View *v) {
+        uint64_t size = 0;
+
+        FOREACH_VIEW_MEMBER(m, v)
+        if (member_answers(m) && m->status.db_size > size)
+                size = m->status.db_size;
+        return size;
+}
+
+/* ---- fault tolerance ---- */
+
+static bool misses_peer(const ViewMember *m, const ViewMember *peer) {
+        if (!m->has_metrics)
+                return false;
+
+        for (size_t i = 0; i < m->metrics.n_active_peers; i++)
+                if (m->metrics.active_peers[i] == peer->id)
+                        return false;
+        return true;
+}
+
+/* Both ends have to say that they are apart: etcd 3.5 may take a connected peer for lost until it is restarted. */
+static bool are_linked(const ViewMember *a, const ViewMember *b) {
+        return a == b || !misses_peer(a, b) || !misses_peer(b, a);
+}
+
+/* Returns whether one of the voters whose bits are set reaches enough of the others to lead them. */
+static bool can_elect(const ViewMember *const *voters, size_t n, unsigned alive, size_t quorum) {
+        for (size_t i = 0; i < n; i++) {
+                size_t votes = 0;
+
+                for (size_t k = 0; k < n; k++)
+                        votes += (alive >> i & 1) && (alive >> k & 1) && are_linked(voters[i], voters[k]);
+                if (votes >= quorum)
+                        return true;
+        }
+        return false;
+}
+
+size_t view_fault_tolerance(const View *v) {
+        size_t quorum = view_voters(v) / 2 + 1, n = 0, tolerance;
+        const ViewMember *working[LINKED_VOTERS_MAX];
+
+        FOREACH_VIEW_MEMBER(m, v) {
+                if (m->learner || !member_works(m))
+                        continue;
+                if (n < ELEMENTSOF(working))
+                        working[n] = m;
+                n++;
+        }
+        if (n <= quorum)
+                return 0;
+
+        tolerance = n - quorum;
+        if (n > ELEMENTSOF(working))
+                return tolerance;
+
+        for (unsigned alive = 0; alive < 1U << n; alive++) {
+                size_t failed = n - (size_t) __builtin_popcount(alive);
+
+                if (failed <= tolerance && !can_elect(working, n, alive, quorum))
+                        tolerance = failed > 0 ? failed - 1 : 0;
+        }
+        return tolerance;
+}
+
+/* ---- alarms ---- */
+
+static const char *name_of_member(uint64_t id, const void *userdata) {
+        const ViewMember *m = view_member_by_id(userdata, id);
+
+        return m && !member_never_started(m) ? m->name : NULL;
+}
+
+static const char *address_of_member(uint64_t id, const void *userdata) {
+        const ViewMember *m = view_member_by_id(userdata, id);
+
+        return m ? member_address(m) : NULL;
+}
+
+char *view_explain_alarms(const View *v, bool by_address) {
+        if (!v->cluster.alarms)
+                return NULL;
+
+        return alarms_explain(v->cluster.alarms, v->cluster.revision, by_address ? address_of_member : name_of_member,
+                              v);
+}

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "client-folder.h"
+
+#include <sys/mman.h>
+
+#include "basic/error.h"
+#include "basic/files/untrusted-path.h"
+#include "bus/survey.h"
+#include "deephaven/clients/endpoints.h"
+
+#define FILE_SIZE_MAX (1024U * 1024U)
+#define BLANKS " \t\r\n"
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+static void free_secret(char *text) {
+        if (text)
+                explicit_bzero(text, strlen(text));
+        free(text);
+}
+
+static void pem_file_done(PemFile *file) {
+        free_secret(file->text);
+        if (file->fd >= 0)
+                close(file->fd);
+}
+
+ClientFolder *client_folder_free(ClientFolder *folder) {
+        if (!folder)
+                return NULL;
+
+        strv_free(folder->endpoints);
+        free(folder->authority);
+        pem_file_done(&folder->cacert);
+        pem_file_done(&folder->cert);
+        pem_file_done(&folder->key);
+        free(folder->user);
+        free_secret(folder->password);
+        free(folder);
+        return NULL;
+}
+
+/* *ret stays NULL if the folder has no such file. */
+static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, char **reterr) {
+        _cleanup_free_ char *path = NULL;
+        int r;
+
+        if (json_get_string(future, name)) {
+                *ret = strdup(json_get_string(future, name));
+                return *ret ? 0 : -ENOMEM;
+        }
+
+        path = format("%s/%s", dir, name);
+        if (!path)
+                return -ENOMEM;
+        if (path_exists(path) == 0)
+                return 0;
+
+        r = untrusted_path_read(path, FILE_SIZE_MAX, ret, NULL, NULL);
+        if (r < 0)
+                return fail(reterr, r, "the folder's owner cannot read the file %s: %s", name, strerror(-r));
+        return 0;
+}
+
+static int read_line(const char *dir, const char *name, char **ret, char **reterr) {
+        int r;
+
+        r = read_optional(dir, name, NULL, ret, reterr);
+        if (r < 0)
+                return r;
+
+        if (*ret)
+                (*ret)[strcspn(*ret, "\r\n")] = '\0';
+        return 0;
+}
+
+/* The vendor documents NAME; installations also have NAME.pem. */
+static int read_pem(const char *dir, const char *name, const json_t *future, PemFile *ret, char **reterr) {
+        _cleanup_free_ char *other = format("%s.pem", name);
+        int r;
+
+        if (!other)
+                return -ENOMEM;
+
+        r = read_optional(dir, name, future, &ret->text, reterr);
+        if (r < 0)
+                return r;
+
+        if (!ret->text) {
+                r = read_optional(dir, other, NULL, &ret->text, reterr);
+                if (r < 0)
+                        return r;
+        }
+        if (!ret->text)
+                return 0;
+
+        ret->fd = memfd_create(name, MFD_CLOEXEC);
+        if (ret->fd < 0)
+                return -errno;
+        fd_path(ret->fd, ret->path);
+
+        return write_all(ret->fd, ret->text, strlen(ret->text));
+}
+
+static int read_endpoints(const char *dir, const json_t *future, ClientFolder *folder, char **reterr) {
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        r = read_optional(dir, "endpoints", future, &text, reterr);
+        if (r < 0)
+                return r;
+
+        r = endpoints_split(text ?: "", &folder->endpoints);
+        if (r < 0)
+                return r;
+        if (!folder->endpoints)
+                return fail(reterr, -EBADMSG, "the file endpoints has no entry https://HOST:PORT");
+        if (strv_length(folder->endpoints) > SURVEY_ENDPOINTS_MAX)
+                return fail(reterr, -E2BIG, "the file endpoints has more than %u entries", SURVEY_ENDPOINTS_MAX);
+        return 0;
+}
+
+/* HOST or HOST:PORT, as gRPC has it. */
+static int read_authority(const char *dir, ClientFolder *folder, char **reterr) {
+        _cleanup_free_ char *text = NULL, *with_port = NULL, *without_port = NULL;
+        char host[HOST_MAX], *word;
+        uint16_t port;
+        int r;
+
+        r = read_optional(dir, "authority", NULL, &text, reterr);
+        if (r < 0)
+                return r;
+        if (!text)
+                return 0;
+
+        word = text;
+        if (strncmp(word, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
+                word += strlen(BYTE_ORDER_MARK);
+        word += strspn(word, BLANKS);
+        word[strcspn(word, BLANKS)] = '\0';
+        if (*word == '\0')
+                return 0;
+
+        with_port = format("https://%s", word);
+        without_port = format("https://%s:1", word);
+        if (!with_port || !without_port)
+                return -ENOMEM;
+        if (host_from_url(with_port, host, &port) < 0 && host_from_url(without_port, host, &port) < 0)
+                return fail(reterr, -EBADMSG, "the file authority does not hold a host name");
+
+        folder->authority = strdup(host);
+        return folder->authority ? 0 : -ENOMEM;
+}
+
+static int read_tls(const char *dir, const json_t *future, ClientFolder *folder, char **reterr) {
+        int r;
+
+        r = read_authority(dir, folder, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_pem(dir, "cacert", future, &folder->cacert, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_pem(dir, "cert", NULL, &folder->cert, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_pem(dir, "key", NULL, &folder->key, reterr);
+        if (r < 0)
+                return r;
+
+        if (!folder->cert.text != !folder->key.text)
+                return fail(reterr, -ENOKEY, "it has only one of the files cert and key");
+        return 0;
+}
+
+static int read_login(const char *dir, ClientFolder *folder, char **reterr) {
+        int r;
+
+        r = read_line(dir, "user", &folder->user, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_line(dir, "password", &folder->password, reterr);
+        if (r < 0)
+                return r;
+
+        if (folder->user && folder->password)
+                return 0;
+        if (!folder->cert.text)
+                return fail(reterr, -ENOKEY, "the file %s is missing", folder->user ? "password" : "user");
+
+        free(TAKE_PTR(folder->user));
+        free_secret(TAKE_PTR(folder->password));
+        return 0;
+}
+
+int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret, char **reterr) {
+        _cleanup_(client_folder_freep) ClientFolder *folder = malloc(sizeof(ClientFolder));
+        int r;
+
+        if (!folder)
+                return -ENOMEM;
+        *folder = (ClientFolder){ .cacert.fd = -EBADF, .cert.fd = -EBADF, .key.fd = -EBADF };
+
+        r = read_endpoints(dir, future, folder, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_tls(dir, future, folder, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_login(dir, folder, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(folder);
+        return 0;
+}
+
+bool client_folder_connects_alike(const ClientFolder *a, const ClientFolder *b) {
+        if (strv_length(a->endpoints) != strv_length(b->endpoints))
+                return false;
+        for (size_t i = 0; a->endpoints[i]; i++)
+                if (!streq(a->endpoints[i], b->endpoints[i]))
+                        return false;
+
+        return streq(a->authority, b->authority) && streq(a->cacert.text, b->cacert.text) &&
+               streq(a->cert.text, b->cert.text) && streq(a->key.text, b->key.text);
+}
+
+static const char *path_of(const PemFile *file) {
+        return file->text ? file->path : NULL;
+}
+
+int client_folder_open(const ClientFolder *folder, bool login, EtcdClient **ret, char **reterr) {
+        const EtcdOptions options = {
+                .user = login ? folder->user : NULL,
+                .password = login ? folder->password : NULL,
+                .ca_file = path_of(&folder->cacert),
+                .cert_file = path_of(&folder->cert),
+                .key_file = path_of(&folder->key),
+                .server_name = folder->authority,
+                .cancel_fd = -1,
+        };
+
+        return etcd_client_new(&options, ret, reterr);
+}

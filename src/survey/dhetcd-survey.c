@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* dhetcd-survey: the main process of dhetcd-survey-PID.service. It reads a request (bus/survey.h) from its standard
+ * input, and writes the answer to its standard output. It starts as root only to give each part to the right account:
+ * this process opens no connection, and reads no file of another account. */
+
+#include <curl/curl.h>
+#include <fcntl.h>
+#include <pwd.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "bus/names.h"
+#include "bus/survey.h"
+#include "deephaven/cnf/cluster-cnf.h"
+#include "parts.h"
+
+#define ENTRIES_MAX 4096U
+
+static const Account nobody = { 65534, 65534 };
+
+static int add_failure(json_t *answer, const char *what, int error, const char *why) {
+        json_t *text = json_sprintf("%s: %s", what, error_text(why, error));
+
+        return json_array_append_new(json_object_get(answer, "failures"), text) < 0 ? -ENOMEM : 0;
+}
+
+static bool is_client_folder(const char *path) {
+        _cleanup_free_ char *endpoints = format("%s/endpoints", path);
+        struct stat st;
+
+        return endpoints && lstat(endpoints, &st) >= 0;
+}
+
+/* Sorts the client folders by owner: { UID: { "uid", "gid", "folders": [NAME] } }. */
+static int list_folders(json_t *owners, char **reterr) {
+        _cleanup_close_ int fd = open(DH_CLIENT_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_strv_ char **names = NULL;
+        size_t n = 0;
+        int r;
+
+        if (fd < 0)
+                return errno == ENOENT ? 0 : -errno;
+
+        r = list_directory(fd, ENTRIES_MAX, &names);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (name, names) {
+                _cleanup_free_ char *path = format("%s/%s", DH_CLIENT_DIR, *name);
+                Account owner;
+                json_t *entry;
+                char uid[16];
+
+                if (!path)
+                        return -ENOMEM;
+                if (!is_client_folder(path) || account_of_path(path, &owner) < 0)
+                        continue;
+                if (++n > SURVEY_FOLDERS_MAX)
+                        return fail(reterr, -E2BIG, "only the first %u folders are tried", SURVEY_FOLDERS_MAX);
+
+                (void) snprintf(uid, sizeof(uid), "%u", (unsigned) owner.uid);
+                if (!json_object_get(owners, uid))
+                        (void) json_object_set_new(owners, uid,
+                                                   json_pack("{sI sI s[]}", "uid", (json_int_t) owner.uid, "gid",
+                                                             (json_int_t) owner.gid, "folders"));
+                entry = json_object_get(owners, uid);
+                if (!entry)
+                        return -ENOMEM;
+
+                /* No etcd user has a name that is not UTF-8, so such a folder is passed over. */
+                (void) json_array_append_new(json_object_get(entry, "folders"), json_string(*name));
+        }
+        return 0;
+}
+
+static int start_clients(Tasks *tasks, json_t *request, json_t *answer) {
+        _cleanup_json_ json_t *owners = json_object();
+        _cleanup_free_ char *why = NULL;
+        const char *uid;
+        json_t *owner;
+        int r;
+
+        if (!owners)
+                return -ENOMEM;
+
+        r = list_folders(owners, &why);
+        if (r < 0 && add_failure(answer, "the client folders", r, why) < 0)
+                return -ENOMEM;
+
+        json_object_foreach (owners, uid, owner) {
+                Account account = { (uid_t) json_get_integer(owner, "uid", nobody.uid),
+                                    (gid_t) json_get_integer(owner, "gid", nobody.gid) };
+
+                if (json_object_set(request, "folders", json_object_get(owner, "folders")) < 0)
+                        return -ENOMEM;
+
+                r = tasks_start(tasks, "the client folders", account, survey_clients, request);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static bool has_peers(const json_t *peers, bool tls) {
+        for (size_t i = 0; i < json_array_size(peers); i++)
+                if (json_is_true(json_object_get(json_array_get(peers, i), "tls")) == tls)
+                        return true;
+        return false;
+}
+
+static int start_peers(Tasks *tasks, const json_t *peers, json_t *answer) {
+        const struct passwd *etcd;
+        int r;
+
+        if (json_array_size(peers) > SURVEY_PEERS_MAX)
+                return add_failure(answer, "the peer ports", -E2BIG, "there are too many");
+
+        if (has_peers(peers, /* tls= */ false)) {
+                r = tasks_start(tasks, "the ports of the new nodes", nobody, survey_peers_by_tcp, peers);
+                if (r < 0)
+                        return r;
+        }
+        if (!has_peers(peers, /* tls= */ true))
+                return 0;
+
+        etcd = getpwnam("etcd");
+        if (!etcd)
+                return add_failure(answer, "the peer ports", -ESRCH, "there is no user etcd");
+
+        return tasks_start(tasks, "the peer ports", (Account){ etcd->pw_uid, etcd->pw_gid }, survey_peers_by_tls,
+                           peers);
+}
+
+static int start_reading(Tasks *tasks, const char *path, TaskFunction run, json_t *answer) {
+        Account owner;
+        int r;
+
+        r = account_of_path(path, &owner);
+        if (r == -ENOENT)
+                return 0;
+        if (r < 0)
+                return add_failure(answer, path, r, NULL);
+
+        return tasks_start(tasks, path, owner, run, NULL);
+}
+
+static int start_all(Tasks *tasks, const json_t *request, json_t *answer) {
+        int r;
+
+        if (json_object_get(request, "listen")) {
+                r = tasks_start(tasks, "the listener", nobody, survey_listen, json_object_get(request, "listen"));
+                if (r < 0)
+                        return r;
+        }
+
+        r = start_peers(tasks, json_object_get(request, "peers"), answer);
+        if (r < 0)
+                return r;
+
+        if (json_is_object(json_object_get(request, "clients"))) {
+                r = start_clients(tasks, json_object_get(request, "clients"), answer);
+                if (r < 0)
+                        return r;
+        }
+        if (json_get_string(request, "etcd")) {
+                r = tasks_start(tasks, "etcd's version", nobody, survey_etcd_version, json_object_get(request, "etcd"));
+                if (r < 0)
+                        return r;
+        }
+        if (json_is_true(json_object_get(request, "package"))) {
+                r = start_reading(tasks, DH_PACKAGE, survey_package, answer);
+                if (r < 0)
+                        return r;
+        }
+        if (json_is_true(json_object_get(request, "cnf")))
+                return start_reading(tasks, CNF_INSTALLED, survey_cnf, answer);
+        return 0;
+}
+
+static int survey(const json_t *request, json_t *answer) {
+        uint64_t deadline = now_boot() + SURVEY_USEC;
+        _cleanup_(tasks_done) Tasks tasks = {};
+        int r;
+
+        /* Once for all tasks, and before any thread exists. */
+        if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
+                return -ENOMEM;
+
+        r = start_all(&tasks, request, answer);
+        if (r < 0)
+                return r;
+
+        return tasks_collect(&tasks, deadline, answer);
+}
+
+int main(int argc, char *argv[]) {
+        _cleanup_json_ json_t *request = NULL, *answer = NULL;
+        int r;
+
+        if (argc != 1) {
+                fprintf(stderr, "Usage: dhetcd-survey <REQUEST\nStarted by dhetcd-host; see dhetcdd(8).\n");
+                return 2;
+        }
+
+        request = json_loadf(stdin, JSON_REJECT_DUPLICATES, NULL);
+        if (!json_is_object(request)) {
+                fprintf(stderr, "The request is not a JSON object.\n");
+                return 2;
+        }
+
+        answer = json_pack("{s[] s[] s[]}", "failures", "peers", "clients");
+        r = answer ? survey(request, answer) : -ENOMEM;
+        if (r < 0) {
+                fprintf(stderr, "The survey failed: %s\n", strerror(-r));
+                return EXIT_FAILURE;
+        }
+
+        return json_dumpf(answer, stdout, JSON_COMPACT) < 0 || fflush(stdout) == EOF ? EXIT_FAILURE : EXIT_SUCCESS;
+}

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Tries one owner's client folders: first every endpoint, once for folders that connect alike; then every distinct user
+ * and password, once. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "bus/names.h"
+#include "bus/survey.h"
+#include "client-folder.h"
+#include "parts.h"
+
+typedef struct Try {
+        const char *url;
+        EtcdClient *client; /* NULL: the endpoint is skipped */
+        int error;
+        char *why;
+        uint64_t cluster_id, member_id; /* 0: etcd does not tell this user */
+        bool learner;
+} Try;
+
+typedef struct Folder Folder;
+struct Folder {
+        const char *name;
+        ClientFolder *files; /* NULL: they cannot be used */
+        int error;
+        char *why;
+        Try *tries;          /* one for each endpoint, shared by folders that connect alike */
+        EtcdClient *client;  /* for the login; NULL: this folder makes none of its own */
+        const Folder *login; /* the folder whose login counts for this one; NULL: none */
+        bool logged_in;
+        int login_error;
+        char *login_why;
+};
+
+typedef struct Folders {
+        Folder items[SURVEY_FOLDERS_MAX];
+        size_t n;
+        Try tries[SURVEY_FOLDERS_MAX * SURVEY_ENDPOINTS_MAX];
+        size_t n_tries;
+} Folders;
+
+static Folders *folders_free(Folders *folders) {
+        if (!folders)
+                return NULL;
+
+        for (size_t i = 0; i < folders->n_tries; i++) {
+                etcd_client_free(folders->tries[i].client);
+                free(folders->tries[i].why);
+        }
+        for (size_t i = 0; i < folders->n; i++) {
+                etcd_client_free(folders->items[i].client);
+                client_folder_free(folders->items[i].files);
+                free(folders->items[i].why);
+                free(folders->items[i].login_why);
+        }
+        free(folders);
+        return NULL;
+}
+DEFINE_CLEANUP(Folders *, folders_free)
+
+/* ---- endpoints ---- */
+
+/* These errors are etcd's own answers: the connection and both certificates are in order. */
+static bool is_answer_of_etcd(int error) {
+        return error == -EACCES || error == -EOPNOTSUPP || error == -EHOSTDOWN;
+}
+
+static bool is_silence(int error) {
+        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ETIMEDOUT;
+}
+
+static void try_endpoint(void *item) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        Try *try = item;
+        int r;
+
+        if (!try->client)
+                return;
+
+        r = etcd_status(try->client, try->url, SURVEY_TRY_USEC, &status, &try->why);
+        if (r >= 0) {
+                try->cluster_id = status.cluster_id;
+                try->member_id = status.member_id;
+                try->learner = status.learner;
+                return;
+        }
+        if (!is_answer_of_etcd(r)) {
+                try->error = r;
+                return;
+        }
+
+        /* Some versions of etcd give their status to root alone, and the member list to every user. */
+        try->learner = r == -EOPNOTSUPP;
+        if (r == -EACCES &&
+            etcd_member_list(try->client, try->url, /* linearizable= */ false, SURVEY_TRY_USEC, &members, NULL) >= 0)
+                try->cluster_id = members->cluster_id;
+}
+
+static bool is_skipped(const json_t *input, const char *url) {
+        char address[ADDRESS_MAX];
+        uint16_t port;
+
+        return address_from_url(url, address, &port) >= 0 && json_has_string(json_object_get(input, "skip"), address);
+}
+
+static int plan_tries(Folders *folders, Folder *folder, const json_t *input, char **reterr) {
+        for (const Folder *other = folders->items; other < folder; other++)
+                if (other->files && client_folder_connects_alike(other->files, folder->files)) {
+                        folder->tries = other->tries;
+                        return 0;
+                }
+
+        folder->tries = folders->tries + folders->n_tries;
+        STRV_FOREACH (url, folder->files->endpoints) {
+                Try *try = folders->tries + folders->n_tries++;
+                int r;
+
+                try->url = *url;
+                if (is_skipped(input, *url))
+                        continue;
+
+                r = client_folder_open(folder->files, json_is_true(json_object_get(input, "login")), &try->client,
+                                       reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* ---- logins ---- */
+
+static bool takes_logins(const Try *try) {
+        return try->client && try->error == 0 && !try->learner;
+}
+
+static void try_login(void *item) {
+        Folder *folder = item;
+
+        for (size_t i = 0; folder->client && folder->files->endpoints[i]; i++) {
+                if (!takes_logins(folder->tries + i))
+                        continue;
+
+                folder->login_error =
+                        etcd_login(folder->client, folder->tries[i].url, SURVEY_TRY_USEC, &folder->login_why);
+                folder->logged_in = folder->login_error >= 0;
+                if (folder->logged_in || folder->login_error == -EACCES)
+                        return;
+        }
+}
+
+static int plan_login(const Folders *folders, Folder *folder, char **reterr) {
+        if (!folder->files || !folder->files->user)
+                return 0;
+
+        for (const Folder *other = folders->items; other < folder; other++)
+                if (other->client && other->tries == folder->tries && streq(other->files->user, folder->files->user) &&
+                    streq(other->files->password, folder->files->password)) {
+                        folder->login = other;
+                        return 0;
+                }
+
+        folder->login = folder;
+        return client_folder_open(folder->files, /* login= */ true, &folder->client, reterr);
+}
+
+static int try_logins(Folders *folders, char **reterr) {
+        for (size_t i = 0; i < folders->n; i++) {
+                int r = plan_login(folders, folders->items + i, reterr);
+
+                if (r < 0)
+                        return r;
+        }
+        return run_in_threads(try_login, folders->items, folders->n, sizeof(Folder));
+}
+
+/* ---- the answer ---- */
+
+static json_t *id_to_json(uint64_t id) {
+        return id != 0 ? json_sprintf("%" PRIx64, id) : NULL;
+}
+
+static json_t *folder_to_json(const Folder *folder) {
+        _cleanup_json_ json_t *endpoints = json_array();
+        const Folder *login = folder->login ?: folder;
+
+        for (size_t i = 0; folder->files && folder->files->endpoints[i]; i++) {
+                const Try *try = folder->tries + i;
+                json_t *one =
+                        json_pack("{ss sb so sb so* so*}", "url", try->url, "skipped", !try->client, "error",
+                                  json_error(try->error, try->why), "silent", (int) is_silence(try->error),
+                                  "cluster_id", id_to_json(try->cluster_id), "member_id", id_to_json(try->member_id));
+
+                if (json_array_append_new(endpoints, one) < 0)
+                        return NULL;
+        }
+        return json_pack("{ss so sb so sO}", "folder", folder->name, "error", json_error(folder->error, folder->why),
+                         "logged_in", (int) login->logged_in, "login_error",
+                         json_error(login->login_error, login->login_why), "endpoints", endpoints);
+}
+
+static int read_folders(Folders *folders, const json_t *input, char **reterr) {
+        const json_t *names = json_object_get(input, "folders"), *future = json_object_get(input, "future");
+
+        while (folders->n < json_array_size(names) && folders->n < ELEMENTSOF(folders->items)) {
+                const char *name = json_string_value(json_array_get(names, folders->n));
+                _cleanup_free_ char *dir = format("%s/%s", DH_CLIENT_DIR, name);
+                Folder *folder = folders->items + folders->n++;
+                int r;
+
+                if (!dir)
+                        return -ENOMEM;
+
+                folder->name = name;
+                folder->error = client_folder_read(dir, json_object_get(future, name), &folder->files, &folder->why);
+                if (folder->error < 0)
+                        continue;
+
+                r = plan_tries(folders, folder, input, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int survey_clients(const json_t *input, json_t *answer, char **reterr) {
+        _cleanup_(folders_freep) Folders *folders = calloc(1, sizeof(Folders));
+        _cleanup_json_ json_t *list = json_array();
+        int r;
+
+        if (!folders || !list)
+                return -ENOMEM;
+
+        r = read_folders(folders, input, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_in_threads(try_endpoint, folders->tries, folders->n_tries, sizeof(Try));
+        if (r < 0)
+                return r;
+
+        if (json_is_true(json_object_get(input, "login"))) {
+                r = try_logins(folders, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        for (size_t i = 0; i < folders->n; i++)
+                if (json_array_append_new(list, folder_to_json(folders->items + i)) < 0)
+                        return -ENOMEM;
+        return json_object_set(answer, "clients", list) < 0 ? -ENOMEM : 0;
+}

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Tries the way from this host to etcd's ports on other hosts, and stands in for etcd on a new node. */
+
+#include <linux/sockios.h>
+#include <netdb.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "basic/error.h"
+#include "bus/names.h"
+#include "bus/survey.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "etcd/etcd-client.h"
+#include "parts.h"
+
+#define PADDING_SIZE 16000U /* more than a jumbo frame, and less than a TLS record */
+#define RETRY_MSEC 10
+#define CONNECTIONS_MAX (2 * SURVEY_PEERS_MAX)
+
+typedef struct Peer {
+        const char *url;
+        bool listener;
+        EtcdClient *client;
+        int error;
+        char *why;
+} Peer;
+
+typedef struct Peers {
+        Peer items[SURVEY_PEERS_MAX];
+        size_t n;
+} Peers;
+
+static void peers_done(Peers *peers) {
+        for (size_t i = 0; i < peers->n; i++) {
+                etcd_client_free(peers->items[i].client);
+                free(peers->items[i].why);
+        }
+}
+
+static void select_peers(const json_t *input, bool tls, Peers *ret) {
+        json_t *entry;
+        size_t i;
+
+        json_array_foreach (input, i, entry)
+                if (json_is_true(json_object_get(entry, "tls")) == tls && ret->n < ELEMENTSOF(ret->items))
+                        ret->items[ret->n++] = (Peer){
+                                .url = json_get_string(entry, "url") ?: "",
+                                .listener = json_is_true(json_object_get(entry, "listener")),
+                        };
+}
+
+static int try_peers(Peers *peers, void (*try)(void *peer), json_t *answer) {
+        _cleanup_json_ json_t *list = json_array();
+        int r;
+
+        r = run_in_threads(try, peers->items, peers->n, sizeof(Peer));
+        if (r < 0)
+                return r;
+
+        for (const Peer *peer = peers->items; peer < peers->items + peers->n; peer++) {
+                json_t *one = json_pack("{ss so sb}", "url", peer->url, "error", json_error(peer->error, peer->why),
+                                        "refused", peer->error == -ECONNREFUSED);
+
+                if (json_array_append_new(list, one) < 0)
+                        return -ENOMEM;
+        }
+        return json_object_set(answer, "peers", list) < 0 ? -ENOMEM : 0;
+}
+
+/* ---- as this member ---- */
+
+static void ping(void *item) {
+        Peer *peer = item;
+
+        peer->error = etcd_ping_peer(peer->client, peer->url, SURVEY_TRY_USEC, &peer->why);
+}
+
+int survey_peers_by_tls(const json_t *input, json_t *answer, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_(peers_done) Peers peers = {};
+        int r;
+
+        r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
+        if (r < 0)
+                return r;
+
+        select_peers(input, /* tls= */ true, &peers);
+        for (size_t i = 0; i < peers.n; i++) {
+                /* A member without a peer certificate of its own has auto-tls, with which etcd verifies nobody. */
+                const EtcdOptions options = {
+                        .ca_file = config->peer.trusted_ca_file,
+                        .cert_file = config->peer.cert_file,
+                        .key_file = config->peer.key_file,
+                        .unverified = !config->peer.cert_file,
+                        .cancel_fd = -1,
+                };
+
+                r = etcd_client_new(&options, &peers.items[i].client, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return try_peers(&peers, ping, answer);
+}
+
+/* ---- without TLS ---- */
+
+DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
+
+static int open_socket(const char *address, uint16_t port, struct addrinfo **ret_address) {
+        const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM };
+        char service[8];
+        int fd;
+
+        (void) snprintf(service, sizeof(service), "%u", port);
+        if (getaddrinfo(address, service, &hints, ret_address) != 0)
+                return -EINVAL;
+
+        fd = socket((*ret_address)->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        return fd < 0 ? -errno : fd;
+}
+
+static int msec_until(uint64_t deadline) {
+        uint64_t now = now_boot();
+
+        return now < deadline ? (int) ((deadline - now) / USEC_PER_MSEC) + 1 : 0;
+}
+
+static int socket_error(int fd) {
+        socklen_t size = sizeof(int);
+        int error;
+
+        return getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0 ? -errno : -error;
+}
+
+/* Returns a connected socket. */
+static int connect_to(const char *url, uint64_t deadline) {
+        _cleanup_(freeaddrinfop) struct addrinfo *to = NULL;
+        _cleanup_close_ int fd = -EBADF;
+        char address[ADDRESS_MAX];
+        uint16_t port;
+        int r;
+
+        r = address_from_url(url, address, &port);
+        if (r < 0)
+                return r;
+
+        fd = open_socket(address, port, &to);
+        if (fd < 0)
+                return fd;
+        if (connect(fd, to->ai_addr, to->ai_addrlen) < 0 && errno != EINPROGRESS)
+                return -errno;
+
+        r = poll(&(struct pollfd){ .fd = fd, .events = POLLOUT }, 1, msec_until(deadline));
+        if (r < 0)
+                return -errno;
+        if (r == 0)
+                return -ETIMEDOUT;
+
+        r = socket_error(fd);
+        if (r < 0)
+                return r;
+
+        return TAKE_FD(fd);
+}
+
+/* The padding is the beginning of a longer TLS record, so that etcd reads on instead of resetting the connection. The
+ * other host's kernel acknowledges it. */
+static int send_padding(int fd, uint64_t deadline, char **reterr) {
+        static const uint8_t padding[PADDING_SIZE] = { 0x16, 0x03, 0x01, 0x40, 0x00 };
+        size_t sent = 0;
+
+        for (;;) {
+                ssize_t n = send(fd, padding + sent, sizeof(padding) - sent, MSG_NOSIGNAL);
+                int unacknowledged;
+
+                if (n < 0 && errno != EAGAIN)
+                        return -errno;
+                if (n > 0)
+                        sent += (size_t) n;
+
+                if (ioctl(fd, SIOCOUTQ, &unacknowledged) < 0)
+                        return -errno;
+                if (sent == sizeof(padding) && unacknowledged == 0)
+                        return 0;
+                if (now_boot() >= deadline)
+                        return fail(reterr, -EMSGSIZE, "a connection is made, but full-sized packets do not arrive");
+
+                (void) poll(NULL, 0, 1);
+        }
+}
+
+static int try_tcp(Peer *peer) {
+        uint64_t deadline = now_boot() + SURVEY_TRY_USEC;
+
+        for (;;) {
+                _cleanup_close_ int fd = connect_to(peer->url, now_boot() + SURVEY_TRY_USEC);
+
+                if (fd >= 0)
+                        return send_padding(fd, now_boot() + SURVEY_TRY_USEC, &peer->why);
+                if (fd != -ECONNREFUSED)
+                        return fd;
+                if (!peer->listener || now_boot() >= deadline)
+                        return fail(&peer->why, fd, "refused");
+
+                (void) poll(NULL, 0, RETRY_MSEC);
+        }
+}
+
+static void send_packets(void *item) {
+        Peer *peer = item;
+
+        peer->error = try_tcp(peer);
+}
+
+int survey_peers_by_tcp(const json_t *input, json_t *answer, char **reterr) {
+        _cleanup_(peers_done) Peers peers = {};
+
+        select_peers(input, /* tls= */ false, &peers);
+        return try_peers(&peers, send_packets, answer);
+}
+
+/* ---- the listener ---- */
+
+static int listen_on(const char *address, uint16_t port) {
+        _cleanup_(freeaddrinfop) struct addrinfo *own = NULL;
+        _cleanup_close_ int fd = open_socket(address, port, &own);
+
+        if (fd < 0)
+                return fd;
+        if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int)) < 0 ||
+            bind(fd, own->ai_addr, own->ai_addrlen) < 0 || listen(fd, CONNECTIONS_MAX) < 0)
+                return -errno;
+
+        return TAKE_FD(fd);
+}
+
+/* Returns whether the connection has ended. */
+static bool drain(int fd) {
+        char buffer[PADDING_SIZE];
+        ssize_t n = read(fd, buffer, sizeof(buffer));
+
+        return n == 0 || (n < 0 && errno != EAGAIN);
+}
+
+/* Connections that are still open at the end are closed with the process. */
+int survey_listen(const json_t *input, json_t *answer, char **reterr) {
+        const char *address = json_get_string(input, "address") ?: "";
+        _cleanup_close_ int peer = listen_on(address, DH_ETCD_PEER_PORT),
+                            client = listen_on(address, DH_ETCD_CLIENT_PORT);
+        struct pollfd fds[2 + CONNECTIONS_MAX] = { { peer, POLLIN }, { client, POLLIN } };
+        json_int_t expected = json_get_integer(input, "connections", 0);
+        uint64_t deadline = now_boot() + SURVEY_LISTEN_USEC;
+        bool listens = peer >= 0 && client >= 0;
+        nfds_t n = 2;
+
+        while (listens && expected > 0 && now_boot() < deadline) {
+                if (poll(fds, n, msec_until(deadline)) < 0)
+                        return -errno;
+
+                for (nfds_t i = 2; i < n; i++)
+                        if (fds[i].revents != 0 && drain(fds[i].fd)) {
+                                close(TAKE_FD(fds[i].fd));
+                                expected--;
+                        }
+                for (nfds_t i = 0; i < 2; i++) {
+                        _cleanup_close_ int fd = accept4(fds[i].fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+
+                        if (fd >= 0 && n < ELEMENTSOF(fds))
+                                fds[n++] = (struct pollfd){ .fd = TAKE_FD(fd), .events = POLLIN };
+                }
+        }
+        return json_object_set_new(answer, "listen", json_boolean(listens)) < 0 ? -ENOMEM : 0;
+}

@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "task.h"
+
+#include <assert.h>
+#include <grp.h>
+#include <linux/capability.h>
+#include <pthread.h>
+#include <pwd.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "bus/survey.h"
+
+#define ERROR_SIZE_MAX 400U
+#define WAIT_NSEC 2000000
+
+json_t *json_error(int error, const char *why) {
+        _cleanup_free_ char *text = NULL;
+
+        if (error >= 0)
+                return json_null();
+
+        text = text_limit(error_text(why, error), ERROR_SIZE_MAX, /* printable= */ true);
+        return json_string(text ?: strerror(-error));
+}
+
+int account_of_path(const char *path, Account *ret) {
+        struct stat st;
+
+        if (lstat(path, &st) < 0)
+                return -errno;
+        if (S_ISLNK(st.st_mode) && st.st_uid == 0 && stat(path, &st) < 0)
+                return -errno;
+
+        *ret = (Account){ st.st_uid, st.st_gid };
+        return 0;
+}
+
+/* Root keeps the capability that it needs to enter directories of other accounts, and no other. */
+static int restrict_root(void) {
+        struct __user_cap_header_struct header = { .version = _LINUX_CAPABILITY_VERSION_3 };
+        struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3] = {
+                { .effective = CAP_TO_MASK(CAP_DAC_READ_SEARCH), .permitted = CAP_TO_MASK(CAP_DAC_READ_SEARCH) },
+        };
+
+        return syscall(SYS_capset, &header, data) < 0 ? -errno : 0;
+}
+
+static int become(Account account) {
+        const struct passwd *user;
+        gid_t gid;
+        int r;
+
+        if (account.uid == 0)
+                return restrict_root();
+
+        user = getpwuid(account.uid);
+        gid = user ? user->pw_gid : account.gid;
+        r = user ? initgroups(user->pw_name, gid) : setgroups(0, NULL);
+        if (r < 0 || setresgid(gid, gid, gid) < 0 || setresuid(account.uid, account.uid, account.uid) < 0)
+                return -errno;
+        return 0;
+}
+
+static int run_as(Account account, TaskFunction run, const json_t *input, json_t *answer, char **reterr) {
+        int r;
+
+        r = become(account);
+        if (r < 0)
+                return fail(reterr, r, "it cannot run as user %u: %s", (unsigned) account.uid, strerror(-r));
+
+        return run(input, answer, reterr);
+}
+
+/* The child can write to its own output only: the other descriptors hold the answers of other accounts. */
+static int run_child(const Tasks *tasks, int output, Account account, TaskFunction run, const json_t *input) {
+        _cleanup_json_ json_t *answer = json_object(), *result = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        if (!answer || dup2(output, STDOUT_FILENO) < 0)
+                return EXIT_FAILURE;
+        for (size_t i = 0; i < tasks->n; i++)
+                close(tasks->items[i].output);
+
+        r = run_as(account, run, input, answer, &why);
+        result = json_pack("{sO so}", "answer", answer, "error", json_error(r, why));
+        return result && json_dumpfd(result, STDOUT_FILENO, JSON_COMPACT) >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run, const json_t *input) {
+        Task *grown, *task;
+        pid_t pid;
+
+        assert(what);
+        assert(run);
+
+        grown = reallocarray(tasks->items, tasks->n + 1, sizeof(Task));
+        if (!grown)
+                return -ENOMEM;
+        tasks->items = grown;
+
+        task = tasks->items + tasks->n;
+        *task = (Task){ .what = what, .output = memfd_create("answer", MFD_CLOEXEC) };
+        if (task->output < 0)
+                return -errno;
+        tasks->n++;
+
+        pid = fork();
+        if (pid == 0)
+                _exit(run_child(tasks, task->output, account, run, input));
+        if (pid < 0)
+                task->error = -errno;
+        else
+                task->pid = pid;
+        return 0;
+}
+
+/* A task that is late is left to systemd, which ends it with the unit. */
+static int wait_for_task(const Task *task, uint64_t deadline, char **reterr) {
+        for (;;) {
+                int status;
+                pid_t ended = waitpid(task->pid, &status, WNOHANG);
+
+                if (ended < 0 && errno != EINTR)
+                        return -errno;
+                if (ended > 0 && status != 0)
+                        return fail(reterr, -ECHILD, "its process ended without an answer");
+                if (ended > 0)
+                        return 0;
+                if (now_boot() >= deadline)
+                        return fail(reterr, -ETIMEDOUT, "timed out");
+
+                (void) nanosleep(&(struct timespec){ .tv_nsec = WAIT_NSEC }, NULL);
+        }
+}
+
+static int merge(json_t *answer, json_t *part) {
+        const char *key;
+        json_t *value;
+
+        json_object_foreach (part, key, value) {
+                json_t *list = json_object_get(answer, key);
+                int r = json_is_array(list) ? json_array_extend(list, value) : json_object_set(answer, key, value);
+
+                if (r < 0)
+                        return -EBADMSG;
+        }
+        return 0;
+}
+
+static int collect_task(const Task *task, uint64_t deadline, json_t *answer, char **reterr) {
+        _cleanup_json_ json_t *result = NULL;
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        int r;
+
+        if (task->error < 0)
+                return task->error;
+
+        r = wait_for_task(task, deadline, reterr);
+        if (r < 0)
+                return r;
+
+        if (lseek(task->output, 0, SEEK_SET) < 0)
+                return -errno;
+        r = read_open_file(task->output, SURVEY_ANSWER_SIZE_MAX, &text, &size);
+        if (r < 0)
+                return r;
+
+        result = json_loadb(text, size, 0, NULL);
+        if (!result)
+                return -EBADMSG;
+        if (json_get_string(result, "error"))
+                return fail(reterr, -EREMOTEIO, "%s", json_get_string(result, "error"));
+
+        return merge(answer, json_object_get(result, "answer"));
+}
+
+int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) {
+        json_t *failures = json_object_get(answer, "failures");
+
+        assert(json_is_array(failures));
+
+        for (size_t i = 0; i < tasks->n; i++) {
+                _cleanup_free_ char *why = NULL;
+                int r;
+
+                r = collect_task(tasks->items + i, deadline, answer, &why);
+                if (r >= 0)
+                        continue;
+                if (json_array_append_new(failures, json_sprintf("%s: %s", tasks->items[i].what, error_text(why, r))) <
+                    0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+void tasks_done(Tasks *tasks) {
+        for (size_t i = 0; i < tasks->n; i++)
+                close(tasks->items[i].output);
+        free(tasks->items);
+}
+
+typedef struct Thread {
+        void (*function)(void *item);
+        void *item;
+        pthread_t id;
+        bool runs;
+} Thread;
+
+static void *run_thread(void *userdata) {
+        const Thread *thread = userdata;
+
+        thread->function(thread->item);
+        return NULL;
+}
+
+int run_in_threads(void (*function)(void *item), void *items, size_t n, size_t size) {
+        _cleanup_free_ Thread *threads = calloc(n + 1, sizeof(Thread));
+
+        if (!threads)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < n; i++) {
+                threads[i] = (Thread){ .function = function, .item = (char *) items + i * size };
+                threads[i].runs = pthread_create(&threads[i].id, NULL, run_thread, threads + i) == 0;
+        }
+        for (size_t i = 0; i < n; i++)
+                if (threads[i].runs)
+                        (void) pthread_join(threads[i].id, NULL);
+                else
+                        function(threads[i].item);
+        return 0;
+}

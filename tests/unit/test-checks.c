@@ -1,0 +1,729 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Every check, on views: a healthy cluster, in which one thing after another is made wrong. */
+
+#include "test-util.h"
+#include "view-fixture.h"
+
+#define CHANGES_MAX 8U
+#define F "hosts.1.facts."
+#define S "hosts.1.survey."
+#define M "members.1."
+#define NEW "hosts.2.facts."
+/* clang-format off */
+#define LEARNER { M "learner", "true" }, { M "health", "'not started'" }
+/* clang-format on */
+
+typedef struct Change {
+        const char *path, *value;
+} Change;
+
+static bool row_has_failed[128];
+
+static void apply(json_t *facts, const Change set[static CHANGES_MAX]) {
+        for (size_t i = 0; i < CHANGES_MAX && set[i].path; i++)
+                fixture_set(facts, set[i].path, set[i].value);
+}
+
+static void run(json_t *facts, Moment moment, const json_t *baseline, Findings *ret) {
+        _cleanup_(view_done) View v = {};
+
+        fixture_view(facts, &v);
+        assert_int_equal(checks_run(&v, moment, baseline, ret), 0);
+        assert_true(n_checks <= ELEMENTSOF(row_has_failed));
+        for (const Finding *f = ret->first; f; f = f->next)
+                row_has_failed[f->check - checks] = true;
+}
+
+static json_t *examine(json_t *facts) {
+        _cleanup_(findings_done) Findings findings = {};
+
+        run(facts, MOMENT_DOCTOR, NULL, &findings);
+        return findings_to_json(&findings);
+}
+
+/* Returns the messages of all findings that stop a job. */
+static char *refusals(json_t *facts, Moment moment, const json_t *baseline, json_t **ret_baseline) {
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_strv_ char **messages = NULL;
+
+        run(facts, moment, baseline, &findings);
+        for (const Finding *f = findings.first; f; f = f->next) {
+                _cleanup_free_ char *message = finding_to_message(f);
+
+                if (finding_refuses(f, moment))
+                        assert_int_equal(strv_append(&messages, message), 0);
+        }
+        if (ret_baseline)
+                *ret_baseline = TAKE_PTR(findings.baseline);
+        return strv_join(messages, "; ");
+}
+
+static void assert_refusal(size_t row, const char *said, const char *words) {
+        if (words ? !strstr(said, words) : said[0] != '\0')
+                fail_msg("row %zu: \"%s\"", row, said);
+}
+
+static void test_healthy(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = examine(facts);
+
+        assert_true(json_is_array(findings));
+        assert_int_equal(json_array_size(findings), 0);
+}
+
+/* ---- the doctor ---- */
+
+static const struct {
+        const char *id, *host, *evidence, *command;
+        bool fixable;
+        Change set[CHANGES_MAX];
+} table[] = {
+        { "host-silent",
+          "10.0.0.2",
+          "no route",
+          "ssh root@10.0.0.2",
+          false,
+          { { "hosts.1.facts", "null" }, { "hosts.1.error", "'no route'" } } },
+        { "root-client-missing",
+          "10.0.0.2",
+          "client/root/password",
+          "unpackage-client",
+          false,
+          { { F "root_client_lacks", "['password']" } } },
+        { "cluster-silent",
+          NULL,
+          "refused",
+          "rescue",
+          false,
+          { { "list", "'one member'" }, { "list_error", "'refused'" }, { M "health", "'no answer'" } } },
+        { "cluster-silent", /* a majority answers: no rescue */
+          NULL,
+          "refused",
+          "what each member answers",
+          false,
+          { { "list", "'one member'" }, { "list_error", "'refused'" } } },
+        { "alarm", NULL, "NOSPACE", "alarm list", false, { { "alarms", "'NOSPACE at a1'" } } },
+        { "dead-learner",
+          "10.0.0.2",
+          "never started",
+          "member remove a2",
+          true,
+          { LEARNER,
+            { M "name", "''" },
+            { F "data_directory.state", "'empty'" },
+            { F "unit.active_state", "'failed'" } } },
+        { "dead-learner",
+          "10.0.0.2",
+          "never started",
+          "member remove a2",
+          true,
+          { LEARNER, { M "name", "''" }, { "hosts.1.facts", "null" } } },
+        { "dead-learner", "10.0.0.2", "does not answer", "member remove a2", false, { LEARNER } },
+        { "dead-learner",
+          "10.0.0.2",
+          "never started",
+          "member remove a2",
+          false,
+          { LEARNER,
+            { M "name", "''" },
+            { "hosts.1.facts", "null" },
+            { "hosts.0.facts.open_jobs", "[{'job':'x'}]" } } },
+        { "learner-left", "10.0.0.2", "no job", "promote a2", false, { { M "learner", "true" } } },
+        { "phantom-voter",
+          "10.0.0.2",
+          "never started",
+          "member remove a2",
+          false,
+          { { M "name", "''" }, { M "health", "'not started'" } } },
+        { "phantom-voter",
+          "10.0.0.2",
+          "neither its data",
+          "member remove a2",
+          false,
+          { { M "health", "'no answer'" },
+            { F "data_directory.state", "'absent'" },
+            { F "unit.active_state", "'inactive'" } } },
+        { "phantom-voter",
+          "10.0.0.2",
+          "by another member",
+          "member remove a2",
+          false,
+          { { M "health", "'other member'" } } },
+        { "voter-silent",
+          "10.0.0.2",
+          "timed out",
+          "systemctl start dh-etcd",
+          false,
+          { { M "health", "'no answer'" }, { M "error", "'timed out'" }, { F "unit.active_state", "'failed'" } } },
+        { "voter-silent",
+          "10.0.0.2",
+          "timed out",
+          "dhetcd remove 10.0.0.2 ",
+          false,
+          { { M "health", "'no answer'" }, { M "error", "'timed out'" }, { "hosts.1.facts", "null" } } },
+        { "version-mixed", "10.0.0.2", "3.5.29", "install the same", false, { { M "version", "'3.5.29'" } } },
+        { "version-hazard",
+          NULL,
+          "etcd 3.5.16: ",
+          "upgrade",
+          false,
+          { { "members.0.version", "'3.5.16'" }, { M "version", "'3.5.16'" } } },
+        { "dhetcd-version", "10.0.0.2", "0.0.1", "the same package", false, { { F "version", "'0.0.1'" } } },
+        { "lock-left",
+          "10.0.0.2",
+          "has ended there",
+          "Unlock s 12345678",
+          true,
+          { { F "lock", "{'job':'12345678','coordinator':'10.0.0.1'}" } } },
+        { "lock-left",
+          "10.0.0.2",
+          "does not answer",
+          "--takeover 12345678",
+          false,
+          { { F "lock", "{'job':'12345678','coordinator':'10.0.0.7'}" } } },
+        { "job-stuck",
+          "10.0.0.2",
+          "broken",
+          "dhetcd recover 12345678",
+          false,
+          { { F "open_jobs", "[{'job':'12345678','state':'stuck','text':'broken'}]" } } },
+        { "job-open",
+          "10.0.0.2",
+          "running",
+          "dhetcd watch 12345678",
+          false,
+          { { F "open_jobs", "[{'job':'12345678','state':'running','text':''}]" } } },
+        { "admin-user-unset",
+          "10.0.0.2",
+          "sets no",
+          "source ",
+          false,
+          { { "hosts.1.admin", "null" }, { "hosts.1.admin_error", "'sets no DH_ADMIN_USER'" } } },
+        { "admin-user-differs", "10.0.0.2", "81", "id iris", false, { { "hosts.1.admin.uid", "81" } } },
+        { "learner-state-new", "10.0.0.2", "initial-cluster-state: new", "existing", false, { LEARNER } },
+        { "learner-data-left",
+          "10.0.0.2",
+          "not empty",
+          "mv /var/lib/etcd/dh/c12345678",
+          false,
+          { LEARNER, { M "name", "''" } } },
+        { "member-count-unequal",
+          "10.0.0.2",
+          "count is unequal",
+          "initial-cluster",
+          false,
+          { LEARNER, { F "journal", "['error: member count is unequal', 'x']" } } },
+        { "cluster-id-mismatch",
+          "10.0.0.2",
+          "ID mismatch",
+          "existing",
+          false,
+          { LEARNER, { F "journal", "['request cluster ID mismatch']" } } },
+        { "data-owner", "10.0.0.2", "dh/c12345678 belongs to 0:80", "chown", true, { { F "data_owners.0.uid", "0" } } },
+        { "data-owner", "10.0.0.2", "member belongs to 0:70", "chown", true, { { F "data_owners.1.uid", "0" } } },
+        { "data-owner", "10.0.0.2", "dh belongs to 70:70", "chown", true, { { F "data_parent.gid", "70" } } },
+        { "config-unusable",
+          "10.0.0.2",
+          "line 3",
+          "unpackage-server",
+          false,
+          { { F "has_config", "false" }, { F "config_error", "'bad YAML in line 3'" } } },
+        { "config-list",
+          "10.0.0.2",
+          "lacks etcd-2=",
+          LIST,
+          true,
+          { { F "config.initial_cluster", "'etcd-1=https://10.0.0.1:2380'" } } },
+        { "config-list",
+          "10.0.0.2",
+          "names etcd-3=",
+          LIST,
+          true,
+          { { F "config.initial_cluster", "'" LIST ",etcd-3=https://10.0.0.3:2380'" } } },
+        { "config-state", "10.0.0.2", "existing", "new", true, { { F "config.initial_cluster_state", "'existing'" } } },
+        { "config-own", "10.0.0.2", "name: etcd-7", "is corrected", false, { { F "config.name", "'etcd-7'" } } },
+        { "config-own",
+          "10.0.0.2",
+          "10.0.0.9",
+          "is corrected",
+          false,
+          { { F "config.initial_advertise_peer_urls", "'https://10.0.0.9:2380'" } } },
+        { "config-own",
+          "10.0.0.2",
+          "token: other",
+          "is corrected",
+          false,
+          { { F "config.initial_cluster_token", "'other'" } } },
+        { "config-strict", "10.0.0.2", "false", "sed", false, { { F "config.strict_reconfig_check", "false" } } },
+        { "config-force", "10.0.0.2", "true", "sed", false, { { F "config.force_new_cluster", "true" } } },
+        { "certificate-ends",
+          "10.0.0.2",
+          "/peer.crt expires on",
+          "--servers 10.0.0.1 10.0.0.2",
+          false,
+          { { F "certificates.0.not_after_usec", "1750000000000001" } } },
+        { "certificate-ended",
+          "10.0.0.2",
+          "/peer.crt expired on",
+          "--servers",
+          false,
+          { { F "certificates.0.not_after_usec", "1750000000000000" } } },
+        { "certificate-ended",
+          "10.0.0.2",
+          "/ca.crt is not valid before",
+          "--servers",
+          false,
+          { { F "authority_files.0.not_before_usec", "1750000000000001" } } },
+        { "cluster-split",
+          "10.0.0.7",
+          "member b1 of cluster c2",
+          "disable --now",
+          false,
+          { { "stranger", "'https://10.0.0.7:2379'" } } },
+        { "cluster-split",
+          "10.0.0.2",
+          "cluster 2 instead of c1",
+          "dhetcd cluster",
+          false,
+          { { "id_is_own", "false" }, { M "cluster_id", "2" }, { M "health", "'other member'" } } },
+        { "data-differs",
+          "10.0.0.2",
+          "differs from that of the majority",
+          "dhetcd remove 10.0.0.2",
+          false,
+          { { M "data", "'differs'" } } },
+        { "data-differs", NULL, "no majority agrees", "hashkv", false, { { M "data", "'disputed'" } } },
+        { "voter-behind",
+          "10.0.0.2",
+          "2000 entries behind",
+          "journalctl",
+          false,
+          { { M "health", "'lagging'" }, { M "lag", "2000" } } },
+        { "voter-behind", "10.0.0.2", "follows no leader", "journalctl", false, { { M "health", "'no leader'" } } },
+        { "peer-unreachable",
+          "10.0.0.2",
+          "https://10.0.0.1:2380 (bad certificate)",
+          "firewalls",
+          false,
+          { { S "peers.0.error", "'bad certificate'" } } },
+        { "client-broken",
+          "10.0.0.2",
+          "folder root: the login fails (wrong)",
+          "client/root",
+          false,
+          { { S "clients.1.login_error", "'wrong'" } } },
+        { "client-broken",
+          "10.0.0.2",
+          "folders acl-ro, root: https://10.0.0.1:2379 cannot be used (TLS)",
+          "client/acl-ro",
+          false,
+          { { S "clients.0.endpoints.0.error", "'TLS'" }, { S "clients.1.endpoints.0.error", "'TLS'" } } },
+        { "client-broken",
+          "10.0.0.2",
+          "answers for cluster c2",
+          "client/root",
+          false,
+          { { S "clients.1.endpoints.0.cluster_id", "'c2'" } } },
+        { "client-broken",
+          "10.0.0.2",
+          "is not a member of this one",
+          "client/root",
+          false,
+          { { S "clients.1.endpoints.0.member_id", "'b1'" } } },
+        { "client-broken",
+          "10.0.0.2",
+          "password is missing",
+          "client/root",
+          false,
+          { { S "clients.1", "{'folder':'root','error':'password is missing'}" } } },
+        { "client-broken",
+          "10.0.0.2",
+          "https://10.0.0.9:2379 cannot be used",
+          "client/root",
+          false,
+          { { S "clients.1.endpoints", "[{'url':'https://10.0.0.9:2379','error':'x','silent':true}]" } } },
+        { "client-incomplete",
+          "10.0.0.2",
+          "no endpoint leads to the member 10.0.0.1",
+          "client/root",
+          false,
+          { { S "clients.1.endpoints", "[{'url':'https://10.0.0.2:2379'}]" } } },
+        { "client-left-over",
+          "10.0.0.2",
+          "https://10.0.0.9:2379 is not the address",
+          "client/root",
+          false,
+          { { S "clients.1.endpoints.2", "{'url':'https://10.0.0.9:2379','error':'x','silent':true}" } } },
+        { "version-mixed",
+          "10.0.0.2",
+          "3.6.6; 10.0.0.1 has 3.5.30",
+          "install the same",
+          false,
+          { { M "version", "'3.6.6'" } } },
+        { "settings-differ",
+          "10.0.0.2",
+          "max-txn-ops is not set there, but 500 on 10.0.0.1",
+          "restart",
+          false,
+          { { F "config.all_settings", "{}" } } },
+        { "settings-differ",
+          "10.0.0.2",
+          "auth-token is jwt there, but not set",
+          "restart",
+          false,
+          { { F "config.all_settings.auth-token", "'jwt'" } } },
+        { "package-stale",
+          "10.0.0.2",
+          "no member has, 10.0.0.9",
+          "tar",
+          false,
+          { { S "package.endpoints.2", "'https://10.0.0.9:2379'" } } },
+        { "package-stale",
+          "10.0.0.2",
+          "lack the member 10.0.0.2",
+          "tar",
+          false,
+          { { S "package.endpoints", "['https://10.0.0.1:2379']" } } },
+        { "cnf-stale",
+          "10.0.0.2",
+          "not members: 10.0.0.9",
+          "cnf remove",
+          false,
+          { { S "cnf.nodes.2", "{'addresses':['10.0.0.9']}" } } },
+        { "cnf-stale",
+          "10.0.0.2",
+          "no etcd node for these members: 10.0.0.2",
+          "cnf add",
+          false,
+          { { S "cnf.nodes", "[{'addresses':['10.0.0.1']}]" } } },
+        { "room-low",
+          "10.0.0.2",
+          "has 95 MiB free; etcd needs 512 MiB",
+          "df -h",
+          false,
+          { { F "data_directory.free_bytes", "100000000" } } },
+        { "database-full",
+          "10.0.0.2",
+          "has 95 MiB",
+          "defrag",
+          false,
+          { { M "quota", "104857600" }, { M "db_size", "100000000" } } },
+        { "not-checked",
+          "10.0.0.2",
+          "clients and peers could not be checked: old",
+          "doctor",
+          false,
+          { { "hosts.1.survey_error", "'old'" } } },
+        { "not-checked",
+          "10.0.0.2",
+          "timed out",
+          "doctor",
+          false,
+          { { S "failures.0", "'the peer ports: timed out'" } } },
+        { "not-checked",
+          NULL,
+          "same data could not be checked: busy",
+          "doctor",
+          false,
+          { { "data_error", "'busy'" } } },
+        { "not-checked",
+          "10.0.0.2",
+          "no key file",
+          "doctor",
+          false,
+          { { F "config.settings_error", "'no key file'" } } },
+        { "not-checked",
+          "10.0.0.2",
+          "dh9 does not resolve",
+          "doctor",
+          false,
+          { { S "cnf.nodes.1", "{'host':'dh9','addresses':[]}" } } },
+};
+
+static const json_t *find(const json_t *findings, const char *id) {
+        return json_find(findings, "id", id);
+}
+
+static void test_doctor(void **state) {
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+                const json_t *f;
+
+                apply(facts, table[i].set);
+                findings = examine(facts);
+                f = find(findings, table[i].id);
+                if (!f || !streq(json_get_string(f, "host"), table[i].host) ||
+                    !strstr(json_get_string(f, "evidence") ?: "", table[i].evidence) ||
+                    !strstr(json_get_string(f, "command") ?: "", table[i].command) ||
+                    json_is_true(json_object_get(f, "fixable")) != table[i].fixable || !json_get_string(f, "cause") ||
+                    !json_get_string(f, "severity"))
+                        fail_msg("entry %zu: %s", i, json_dumps(findings, JSON_INDENT(1)));
+        }
+}
+
+/* A job that has ended, but waits for a lost host, is no finding: what its text once advised may be done by now. */
+static void test_ended_job(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+
+        fixture_set(facts, F "open_jobs", "[{'job':'12345678','state':'succeeded','text':'dhetcd remove 10.0.0.3'}]");
+        findings = examine(facts);
+        assert_null(find(findings, "job-open"));
+        assert_null(find(findings, "job-stuck"));
+}
+
+/* ---- jobs ---- */
+
+static json_t *view_of_job(Moment moment, const Change set[static CHANGES_MAX]) {
+        json_t *facts = fixture_healthy();
+
+        fixture_set(facts, "vendor_cluster_id", "'c12345678'");
+        if (moment == MOMENT_PREFLIGHT || moment == MOMENT_GATE)
+                fixture_add_node(facts, /* started= */ moment == MOMENT_GATE);
+        apply(facts, set);
+        return facts;
+}
+
+/* Without words nothing is refused. */
+static const struct {
+        Moment moment;
+        const char *words;
+        Change set[CHANGES_MAX];
+} jobs[] = {
+        { MOMENT_PREFLIGHT, NULL, {} },
+        { MOMENT_GATE, NULL, {} },
+        { MOMENT_REMOVAL, NULL, { { "leaving", "162" } } },
+        { MOMENT_BACKUP, NULL, {} },
+        { MOMENT_PREFLIGHT, "the file system of /var/lib/etcd/dh, see", { { NEW "data_parent_free_bytes", "1000" } } },
+        { MOMENT_PREFLIGHT,
+          "the file system of /var/lib/etcd/dh/c12345678, see",
+          { { NEW "data_directories", "{'c12345678':{'state':'empty','free_bytes':1000}}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { NEW "data_directory", "{'path':'/old','free_bytes':0}" } } },
+        { MOMENT_PREFLIGHT,
+          NULL,
+          { { NEW "data_parent_free_bytes", "1000" },
+            { NEW "data_directories", "{'c12345678':{'state':'empty','free_bytes':9000000000}}" } } },
+        { MOMENT_PREFLIGHT,
+          "/var/lib/etcd/dh/c12345678 is not empty",
+          { { NEW "data_directories", "{'c12345678':{'state':'in-use','free_bytes':9000000000}}" } } },
+        { MOMENT_PREFLIGHT,
+          "10.0.0.3: dh-etcd.service is masked there",
+          { { NEW "unit", "{'load_state':'masked','unit_file_state':'masked'}" } } },
+        { MOMENT_PREFLIGHT,
+          "systemctl unmask --runtime dh-etcd.service",
+          { { NEW "unit", "{'load_state':'masked','unit_file_state':'masked-runtime'}" } } },
+        { MOMENT_PREFLIGHT, "runs there already", { { NEW "unit.active_state", "'activating'" } } },
+        { MOMENT_PREFLIGHT, "listens on port 2380", { { NEW "listening", "[2380]" } } },
+        { MOMENT_PREFLIGHT, "NO_PROXY does not name 10.0.0.1", { { NEW "proxy", "{'exempt':''}" } } },
+        { MOMENT_PREFLIGHT, "does not name 10.0.0.2", { { NEW "proxy", "{'exempt':'localhost, 10.0.0.1'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { NEW "proxy", "{'exempt':'10.0.0.1,10.0.0.2'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { NEW "proxy", "{'exempt':'*'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { NEW "proxy", "{'exempt':'10.0.0.0/30'}" } } },
+        { MOMENT_PREFLIGHT, "does not name 10.0.0.2", { { NEW "proxy", "{'exempt':'10.0.0.0/31'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { NEW "proxy", "{'exempt':'10.0.0.0/8'}" } } },
+        { MOMENT_PREFLIGHT,
+          "does not name 10.0.0.1",
+          { { NEW "proxy", "{'exempt':'11.0.0.0/8,10.0.0.0/99,x/8,2001:db8::/32'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { NEW "proxy", "{'exempt':'0.0.0.0/0'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { F "config.initial_cluster_token", "null" } } },
+        { MOMENT_PREFLIGHT, "initial-cluster-token: c2, but", { { F "config.initial_cluster_token", "'c2'" } } },
+        { MOMENT_PREFLIGHT, "is of cluster 'c3', not 'c12345678'", { { F "cluster_id", "'c3'" } } },
+        { MOMENT_PREFLIGHT, NULL, { { F "config.strict_reconfig_check", "false" } } },
+        { MOMENT_PREFLIGHT, NULL, { { "hosts.2.skew", "50" } } },
+        { MOMENT_PREFLIGHT, "70 s ahead of this host's. Set it", { { "hosts.2.skew", "70" } } },
+        { MOMENT_PREFLIGHT, NULL, { { "hosts.2.skew", "-5" } } },
+        { MOMENT_PREFLIGHT, "20 s behind this host's: certificates", { { "hosts.2.skew", "-20" } } },
+        { MOMENT_PREFLIGHT, "does not have that address itself", { { NEW "addresses", "[]" } } },
+        { MOMENT_PREFLIGHT, "the vendor's dh_users is not there", { { NEW "vendor_scripts", "{'dh_users':false}" } } },
+        { MOMENT_PREFLIGHT, "has no learners", { { "members.0.version", "'3.3.25'" }, { M "version", "'3.3.25'" } } },
+        { MOMENT_PREFLIGHT,
+          "10.0.0.3: etcd 3.4.23; 10.0.0.1 has 3.5.30",
+          { { "hosts.2.survey.etcd.version", "'3.4.23'" } } },
+        { MOMENT_PREFLIGHT, "etcd 3.50.1", { { "hosts.2.survey.etcd.version", "'3.50.1'" } } },
+        { MOMENT_PREFLIGHT, NULL, { { "hosts.2.survey.etcd.version", "'3.5.16'" } } },
+        { MOMENT_PREFLIGHT, NULL, { { "hosts.2.survey.etcd", "{'error':'a wrapper'}" } } },
+        { MOMENT_PREFLIGHT, NULL, { { M "version", "'3.4.23'" }, { "leaving", "162" } } },
+        { MOMENT_GATE, "10.0.0.3: etcd 3.6.6", { { "members.2.version", "'3.6.6'" } } },
+        { MOMENT_PREFLIGHT,
+          "10.0.0.3: port 2380 cannot be reached from 10.0.0.2 (refused)",
+          { { S "peers.1", "{'url':'https://10.0.0.3:2380','error':'refused','refused':true}" } } },
+        { MOMENT_PREFLIGHT,
+          NULL,
+          { { S "peers.1", "{'url':'https://10.0.0.3:2380','error':'refused','refused':true}" },
+            { "hosts.2.survey.listen", "false" } } },
+        { MOMENT_PREFLIGHT,
+          "10.0.0.1: port 2380 cannot be reached from 10.0.0.3",
+          { { "hosts.2.survey.peers.0", "{'url':'https://10.0.0.1:2380','error':'refused','refused':true}" } } },
+        { MOMENT_PREFLIGHT, "member 10.0.0.2 is not healthy", { { M "health", "'no answer'" } } },
+        { MOMENT_PREFLIGHT, NULL, { { M "health", "'no answer'" }, { "leaving", "162" } } },
+        { MOMENT_PREFLIGHT, "differs from that of the majority", { { M "data", "'differs'" } } },
+        { MOMENT_PREFLIGHT, NULL, { { M "data", "'differs'" }, { "leaving", "162" } } },
+        { MOMENT_PREFLIGHT,
+          "differs from that of the majority",
+          { { "members.0.data", "'differs'" }, { "leaving", "161" } } },
+        { MOMENT_REMOVAL, NULL, { { M "data", "'differs'" }, { "leaving", "162" } } },
+        { MOMENT_REMOVAL,
+          "of which 0 are healthy and 1 are needed",
+          { { "members.0.health", "'no answer'" }, { "leaving", "162" } } },
+        { MOMENT_GATE, "the learner does not work", { { "members.2.health", "'no answer'" } } },
+        { MOMENT_GATE, "max-txn-ops is not set there", { { NEW "config.all_settings", "{}" } } },
+        { MOMENT_GATE, NULL, { { NEW "config.all_settings", "{}" }, { F "config.all_settings", "{}" } } },
+        { MOMENT_GATE, "could not be checked", { { "hosts.1.survey_error", "'failed'" } } },
+        { MOMENT_BACKUP, NULL, { { "stranger", "'https://10.0.0.7:2379'" } } },
+        { MOMENT_BACKUP,
+          "Two clusters answer, and this host",
+          { { "stranger", "'https://10.0.0.7:2379'" }, { "id_is_own", "false" } } },
+        { MOMENT_BACKUP, "MiB are needed for etcd's snapshot", { { "hosts.0.facts.state_free_bytes", "1000" } } },
+        { MOMENT_BACKUP, NULL, { { "hosts.0.facts.state_free_bytes", "200000000" } } },
+        { MOMENT_BACKUP,
+          "etcd would lack the 512 MiB",
+          { { "hosts.0.facts.state_free_bytes", "200000000" }, { "hosts.0.facts.state_with_data", "true" } } },
+};
+
+static void test_jobs(void **state) {
+        for (size_t i = 0; i < ELEMENTSOF(jobs); i++) {
+                _cleanup_json_ json_t *facts = view_of_job(jobs[i].moment, jobs[i].set);
+                _cleanup_free_ char *said = refusals(facts, jobs[i].moment, NULL, NULL);
+
+                assert_refusal(i, said, jobs[i].words);
+        }
+}
+
+/* What was broken in the preflight does not stop the job at the gate; what the job would break does. */
+static const struct {
+        const char *words;
+        Change before[CHANGES_MAX], after[CHANGES_MAX];
+} comparisons[] = {
+        { NULL, { { S "clients.0.endpoints.0.error", "'TLS'" } }, { { S "clients.0.endpoints.0.error", "'TLS'" } } },
+        { "folder root (as the job would leave it): https://10.0.0.1:2379",
+          { { S "clients.0.endpoints.0.error", "'TLS'" } },
+          { { S "clients.0.endpoints.0.error", "'TLS'" }, { S "clients.1.endpoints.0.error", "'TLS'" } } },
+        { "https://10.0.0.3:2379 cannot be used",
+          { { S "clients.0.endpoints.0.error", "'TLS'" } },
+          { { S "clients.0.endpoints.2.error", "'TLS'" } } },
+        { NULL,
+          { { S "clients.0.login_error", "'wrong'" } },
+          { { S "clients.0.login_error", "'wrong'" }, { S "clients.0.endpoints.2.error", "'TLS'" } } },
+        { "10.0.0.3: client folder root", {}, { { "hosts.2.survey.clients.1.login_error", "'wrong'" } } },
+        { NULL, {}, { { "hosts.2.survey.clients.2", "{'folder':'unused','login_error':'no such user'}" } } },
+        { "no endpoint leads to the member 10.0.0.3",
+          {},
+          { { S "clients.0.endpoints", "[{'url':'https://10.0.0.1:2379'},{'url':'https://10.0.0.2:2379'}]" } } },
+        { NULL,
+          {},
+          { { S "clients.0.endpoints", "[{'url':'https://balancer:2379','cluster_id':'c1','member_id':'a1'}]" } } },
+        { NULL, { { S "peers.0.error", "'x'" } }, { { S "peers.0.error", "'x'" } } },
+        { "cannot use the peer https://10.0.0.3:2380",
+          { { S "peers.0.error", "'x'" } },
+          { { S "peers.1", "{'url':'https://10.0.0.3:2380','error':'x'}" } } },
+        { "https://10.0.0.1:2379 cannot be used",
+          { { "hosts.1.survey", "{}" }, { "hosts.1.survey_error", "'unknown'" } },
+          { { S "clients.0.endpoints.0.error", "'TLS'" } } },
+};
+
+static void test_baseline(void **state) {
+        for (size_t i = 0; i < ELEMENTSOF(comparisons); i++) {
+                _cleanup_json_ json_t *before = view_of_job(MOMENT_PREFLIGHT, comparisons[i].before),
+                                      *after = view_of_job(MOMENT_GATE, comparisons[i].after), *baseline = NULL;
+                _cleanup_free_ char *said = NULL;
+
+                free(refusals(before, MOMENT_PREFLIGHT, NULL, &baseline));
+                said = refusals(after, MOMENT_GATE, baseline, NULL);
+                assert_refusal(i, said, comparisons[i].words);
+        }
+}
+
+/* Every row of the table has had a finding in the tests above. */
+static void test_every_row(void **state) {
+        for (size_t i = 0; i < n_checks; i++)
+                if (!row_has_failed[i])
+                        fail_msg("row %zu, %s, has no test", i, checks[i].id);
+}
+
+/* What a host says gets into no command that somebody may paste into a shell, unless it is plain. */
+static void test_plain(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+
+        fixture_set(facts, F "lock", "{'job':'1; reboot','coordinator':'10.0.0.1'}");
+        fixture_set(facts, F "data_directory.path", "'/x$(reboot)'");
+        fixture_set(facts, F "data_owners.0.uid", "0");
+        findings = examine(facts);
+        assert_null(strstr(json_get_string(find(findings, "lock-left"), "command"), "reboot"));
+        assert_null(strstr(json_get_string(find(findings, "data-owner"), "command"), "reboot"));
+}
+
+/* Of a long line the part that matters; a character that is cut is no harm. */
+static void test_long_line(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+        char line[2048] = "['";
+
+        for (size_t i = 0; i < 300; i++)
+                strcat(line, "\xc3\xa4");
+        strcat(line, "x member count is unequal ");
+        for (size_t i = 0; i < 300; i++)
+                strcat(line, "\xc3\xa4");
+        strcat(line, "']");
+        fixture_set(facts, M "health", "'no answer'");
+        fixture_set(facts, F "journal", line);
+        findings = examine(facts);
+        assert_non_null(
+                strstr(json_get_string(find(findings, "member-count-unequal"), "evidence"), "count is unequal"));
+}
+
+/* Nothing, and nonsense, is no crash. */
+static void test_untrusted(void **state) {
+        static const char *const texts[] = {
+                "{}",
+                "{'members':[{},[],1],'hosts':[{},1,{'address':'10.0.0.1','facts':{},'survey':[]}]}",
+                "{'list':'quorum','members':[{'address':'10.0.0.1','health':'healthy'}],"
+                "'hosts':[{'address':'10.0.0.1','role':4,'facts':{'config':{'all_settings':{'a':1}},'open_jobs':[1],'"
+                "lock':{},"
+                "'journal':[1],'data_owners':[{}],'etcd_uid':1,'certificates':[{}],'obstacles':[1],'listening':['x']},"
+                "'admin':{},'survey':{'failures':[1],'peers':[1,{'error':'x'}],'clients':[1,{'endpoints':[1,{'error':'"
+                "x'}]}],"
+                "'package':{'endpoints':[1]},'cnf':{'nodes':[1,{'addresses':[1]}]}}}]}",
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++)
+                for (Moment moment = 0; moment < _MOMENT_MAX; moment++) {
+                        _cleanup_json_ json_t *facts = fixture_parse(texts[i]);
+
+                        free(refusals(facts, moment, NULL, NULL));
+                }
+}
+
+/* Of three voters, those that reach only the first elect no leader without it. */
+static void test_fault_tolerance(void **state) {
+        static const struct {
+                size_t tolerance;
+                Change set[CHANGES_MAX];
+        } cases[] = {
+                { 1, {} },
+                { 0, { { M "health", "'no answer'" } } },
+                { 0, { { M "active_peers", "[161]" }, { "members.2.active_peers", "[161]" } } },
+                { 1, { { M "active_peers", "[161]" }, { "members.2.active_peers", "[161,162]" } } },
+                { 1, { { M "active_peers", "[161]" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_json_ json_t *facts = fixture_healthy();
+                _cleanup_(view_done) View v = {};
+
+                fixture_add_node(facts, /* started= */ true);
+                fixture_set(facts, "members.2.learner", "false");
+                apply(facts, cases[i].set);
+                fixture_view(facts, &v);
+                assert_int_equal(view_fault_tolerance(&v), cases[i].tolerance);
+        }
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_healthy),   cmocka_unit_test(test_doctor),
+                cmocka_unit_test(test_jobs),      cmocka_unit_test(test_baseline),
+                cmocka_unit_test(test_every_row), cmocka_unit_test(test_ended_job),
+                cmocka_unit_test(test_long_line), cmocka_unit_test(test_plain),
+                cmocka_unit_test(test_untrusted), cmocka_unit_test(test_fault_tolerance),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}
