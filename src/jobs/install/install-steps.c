@@ -218,6 +218,67 @@ static int run_all(Work *w, bool expects, char **reterr) {
         return r < 0 ? r : run_script(w, &i, deadline, expects, reterr);
 }
 
+/* ---- the versions of dhetcd ---- */
+
+/* A host that does not answer is left to the preflight. */
+static int check_version_of(Work *w, const char *address, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        if (address_is_local(address) > 0)
+                return 0;
+        r = host_client_new(address, /* local= */ false, &ssh, w->cancel_fd, &client);
+        if (r < 0)
+                return r;
+        r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
+        if (r == -ECANCELED)
+                return r;
+        if (r < 0 || streq(facts.version, DHETCD_VERSION))
+                return 0;
+        return fail(reterr, -EUCLEAN, "%s has dhetcd %s, this host has %s. Install the same version on both", address,
+                    facts.version ?: "of an unknown version", DHETCD_VERSION);
+}
+
+/* The preflight refuses another version, but only after the installer has made its changes. So the new nodes, and the
+ * members that this host's config.yaml names, are asked first. */
+static int check_versions(Work *w, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_free_ char *members = NULL;
+        char *rest = NULL;
+        int r;
+
+        STRV_FOREACH (node, w->request->nodes) {
+                r = check_version_of(w, *node, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+        r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0)
+                return r;
+        members = strdup(facts.config.initial_cluster ?: "");
+        if (!members)
+                return -ENOMEM;
+        for (char *member = strtok_r(members, ",", &rest); member; member = strtok_r(NULL, ",", &rest)) {
+                const char *url = strchr(member, '=');
+                char address[ADDRESS_MAX];
+                uint16_t port;
+
+                if (!url || address_from_url(url + 1, address, &port) < 0)
+                        continue;
+                r = check_version_of(w, address, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
 /* ---- the steps ---- */
 
 static int abandon(void *world, char **reterr) {
@@ -235,6 +296,9 @@ static int install_check(void *world, char **reterr) {
                 return r;
         if (job_traits(w->request->kind)->adds) {
                 r = missing_in_cnf(w, &missing, reterr);
+                if (r < 0)
+                        return r;
+                r = check_versions(w, reterr);
                 if (r < 0)
                         return r;
         }

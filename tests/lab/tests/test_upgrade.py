@@ -129,7 +129,10 @@ class MixedCase(UpgradeCase):
         self.assertEqual(self.ask("-H", address(other), "list", host=host), self.ask("list", host=f"dh{other}"))
         self.assertIn("2 of 2 voters healthy", self.ok("-H", address(other), "cluster", host=host))
 
-        for argv in (("add", address(3)), ("replace", "--yes", address(other), address(3))):
+        jobs = [("add", address(3)), ("replace", "--yes", address(other), address(3))]
+        if host in self.upgraded:  # 1.0.0 runs the installer first
+            jobs.append(("grow", "--installer-dir=/opt/deephaven/installer", address(3)))
+        for argv in jobs:
             before, list_before = states(self.lab), members(self.lab)
             self.assertRegex(self.ok(*argv, expect=REFUSED, host=host), r"dhetcd 1\.\d+\.\d+")
             self.assertEqual(self.newest_job(host)["state"], "refused")
