@@ -5,7 +5,8 @@ import collections
 import time
 import typing
 
-GOOD = ("succeeded", "rolled-back", "refused", "canceled", "stuck")  # stuck: where it must be, and all of it held
+# stuck and failed: only where a kind's check has found that it must be so, and all else held
+GOOD = ("succeeded", "rolled-back", "refused", "canceled", "stuck", "failed")
 COLUMNS = (*GOOD, "missed", "other")  # missed: it ended well, and the point was not come to
 
 
