@@ -98,17 +98,42 @@ static bool is_member(const View *v, const json_t *node) {
         return false;
 }
 
-static void report_cnf(Examiner *e, const ViewHost *h, const char *what, const char *verb, char *const *addresses) {
+/* Returns "dhetcd cnf VERB …; ", or "" without addresses. The edit may have been made already, with only the
+ * installer's run missing: it is refused then, and the next command must run all the same. */
+static char *edit_command(const char *verb, const char *dir, char *const *addresses) {
         _cleanup_free_ char *list = strv_join(addresses, " ");
-        const char *dir = shell_word(e->view->installer_dir, "INSTALLER-FOLDER");
-        Finding *f;
 
         if (!addresses)
-                return;
+                return strdup("");
+        return list ? format("dhetcd cnf %s --installer-dir=%s %s; ", verb, dir, list) : NULL;
+}
 
-        f = finding_add(e, h->address, verb, "%s %s: %s", CNF_INSTALLED, what, list ?: "?");
-        finding_command(f, NULL, "dhetcd cnf %s --installer-dir=%s %s && dhetcd install --installer-dir=%s", verb, dir,
-                        list ?: "ADDRESS", dir);
+/* The installer fails until both kinds of fault are corrected, so each finding has the whole command. */
+static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, char *const *missing) {
+        const char *dir = shell_word(e->view->installer_dir, "INSTALLER-FOLDER");
+        _cleanup_free_ char *add = edit_command("add", dir, missing), *remove = edit_command("remove", dir, strangers);
+        const struct {
+                const char *verb, *what;
+                char *const *addresses;
+        } faults[] = {
+                { "remove", "has etcd nodes that are not members", strangers },
+                { "add", "has no etcd node for these members", missing },
+        };
+
+        if (!add || !remove) {
+                e->out_of_memory = true;
+                return;
+        }
+        for (size_t i = 0; i < ELEMENTSOF(faults); i++) {
+                _cleanup_free_ char *list = NULL;
+                Finding *f;
+
+                if (!faults[i].addresses)
+                        continue;
+                list = strv_join(faults[i].addresses, " ");
+                f = finding_add(e, h->address, faults[i].verb, "%s %s: %s", CNF_INSTALLED, faults[i].what, list ?: "?");
+                finding_command(f, NULL, "%s%sdhetcd install --installer-dir=%s", add, remove, dir);
+        }
 }
 
 /* The installer gives all hosts the same file, so a fault is reported for the first host that has it. */
@@ -134,15 +159,14 @@ void check_cnf(Examiner *e, const ViewHost *h) {
                 if (address && !is_member(e->view, node) && strv_append(&strangers, shell_word(address, "ADDRESS")) < 0)
                         e->out_of_memory = true;
         }
-        report_cnf(e, h, "has etcd nodes that are not members", "remove", strangers);
 
-        if (find_unresolved(nodes))
-                return;
-
-        FOREACH_VIEW_MEMBER(m, e->view)
-        if (is_started_voter(m) && !lists_member(e->view, nodes, m) && strv_append(&missing, m->address) < 0)
-                e->out_of_memory = true;
-        report_cnf(e, h, "has no etcd node for these members", "add", missing);
+        FOREACH_VIEW_MEMBER(m, e->view) {
+                if (find_unresolved(nodes) || !is_started_voter(m) || lists_member(e->view, nodes, m))
+                        continue;
+                if (strv_append(&missing, m->address) < 0)
+                        e->out_of_memory = true;
+        }
+        report_cnf(e, h, strangers, missing);
 }
 
 void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {

@@ -156,6 +156,18 @@ static bool is_member_node(const CnfNode *node, char *const *members) {
         return false;
 }
 
+/* The installer may know a host by another of its addresses than etcd does. Such a node gets etcd's address too. */
+static int add_etcd_address(const Work *w, CnfNode *node) {
+        STRV_FOREACH (address, node->addresses)
+                if (work_find_host(w, *address))
+                        return 0;
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                STRV_FOREACH (address, node->addresses)
+                        if (json_has_string(h->facts.addresses, *address))
+                                return strv_append(&node->addresses, h->address);
+        return 0;
+}
+
 static int compare_nodes(CnfStatus *s, char *const *members) {
         int r;
 
@@ -208,7 +220,7 @@ char *find_installer_dir(void) {
         return copy_or_null(find_local_dir(cnf));
 }
 
-int cnf_status_read(const char *path, char *const *members, CnfStatus *ret) {
+int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_status_done) CnfStatus s = {};
         int r;
@@ -222,6 +234,12 @@ int cnf_status_read(const char *path, char *const *members, CnfStatus *ret) {
         r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &s.nodes);
         if (r < 0)
                 return r;
+
+        for (size_t i = 0; i < s.nodes->n; i++) {
+                r = add_etcd_address(w, s.nodes->items + i);
+                if (r < 0)
+                        return r;
+        }
 
         s.has_errors = cluster_cnf_error(cnf);
         if (!s.has_errors) {

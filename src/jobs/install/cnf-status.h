@@ -20,7 +20,7 @@ typedef struct CnfStatus {
 void cnf_status_done(CnfStatus *s);
 
 /* Returns -ENOENT if there is no such file, and other errors if it cannot be read. */
-int cnf_status_read(const char *path, char *const *members, CnfStatus *ret) _must_check_;
+int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
 
 static inline bool cnf_status_differs(const CnfStatus *s) {
         return s->has_errors || s->missing || s->removed || s->others;

@@ -119,7 +119,7 @@ static int read_cnf_status(Work *w, CnfStatus *ret) {
         r = member_addresses(w, &members);
         if (r < 0)
                 return r;
-        return cnf_status_read(path, members, ret);
+        return cnf_status_read(w, path, members, ret);
 }
 
 /* Why the installer's check of etcd has failed, and the command that helps. */

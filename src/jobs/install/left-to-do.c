@@ -37,11 +37,11 @@ static void leave(Site *s, const char *id, char *text, char *command) {
 static void read_site(const Work *w, Site *s) {
         _cleanup_free_ char *path = NULL;
 
-        (void) (cnf_status_read(CNF_INSTALLED, s->members, &s->installed) < 0);
+        (void) (cnf_status_read(w, CNF_INSTALLED, s->members, &s->installed) < 0);
         s->dir = copy_or_null(w->request->install.dir) ?: find_installer_dir();
         path = s->dir ? format("%s/" CNF_FILE, s->dir) : NULL;
         if (path)
-                (void) (cnf_status_read(path, s->members, &s->edited) < 0);
+                (void) (cnf_status_read(w, path, s->members, &s->edited) < 0);
 }
 
 /* A worker that recovers the rollback of a job that had succeeded knows that from the job's last step. */
