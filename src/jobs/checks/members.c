@@ -134,8 +134,10 @@ void check_data(Examiner *e) {
                         f = finding_add(e, label, NULL,
                                         "its data at revision %" PRId64 " differs from that of the majority",
                                         e->view->cluster.data_revision);
-                        finding_command(f, NULL, "dhetcd remove %s # then add it again, and it gets the others' data",
-                                        shell_word(label, "ADDRESS"));
+                        finding_command(
+                                f, NULL,
+                                "dhetcd remove %s # from another host; then add it again, and it gets the others' data",
+                                shell_word(label, "ADDRESS"));
                 }
                 if (m->data == DATA_DISPUTED && !first_disputed) {
                         first_disputed = m;

@@ -4,11 +4,9 @@
  * finding may be the cause of a later one.
  *
  * R refuses: the job does not begin, or is rolled back at the gate. After the point of no return the job tries again,
- * and
- *   is stuck if the finding lasts.
+ *   and is stuck if the finding lasts.
  * N does the same with a finding that the preflight did not have. After the point of no return the job ends as failed
- * if
- *   it lasts, and unlocks its hosts.
+ *   if it lasts, and unlocks its hosts.
  * W warns. */
 
 #include <errno.h>
