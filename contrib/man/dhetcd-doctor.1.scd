@@ -62,7 +62,8 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	A key of config.yaml that is not a member's own, or a file that it names, differs from that of most members.
 
 *package-stale*, *cnf-stale*
-	The client folders in a host's _dh_etcd_config.tgz_, or the etcd nodes of _/etc/sysconfig/deephaven/cluster.cnf_, are not the members.
+	The client folders in a host's _dh_etcd_config.tgz_, or the etcd nodes of this host's _/etc/sysconfig/deephaven/cluster.cnf_ (else a
+	member's), are not the members.
 	After a change of members *cnf-stale* stays until the installer has run with the corrected _cluster.cnf_.
 
 *room-low*, *database-full*

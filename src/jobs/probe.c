@@ -37,6 +37,17 @@ static void warn_of_version(Work *w, const json_t *cluster) {
                         return forecast_hazards(json_get_string(row, "version"), w->reporter.warnings);
 }
 
+/* Only the hosts themselves can tell whether two members are really apart. */
+static int ask_hosts_about_peers(Work *w, View *v, char **reterr) {
+        int r;
+
+        r = view_gather_installation(w, v, reterr);
+        if (r < 0)
+                return r;
+
+        return view_gather_survey(w, 0, v);
+}
+
 static int cluster_status(Work *w, json_t **ret, char **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
@@ -49,6 +60,12 @@ static int cluster_status(Work *w, json_t **ret, char **reterr) {
         r = view_gather_cluster(w, &own, &v, reterr);
         if (r < 0)
                 return r;
+
+        if (!w->request->nodes && view_has_voters_apart(&v)) {
+                r = ask_hosts_about_peers(w, &v, reterr);
+                if (r < 0)
+                        return r;
+        }
 
         *ret = view_cluster_to_json(&v);
         return *ret ? 0 : -ENOMEM;

@@ -385,17 +385,17 @@ static const struct {
           false,
           { { S "package.endpoints", "['https://10.0.0.1:2379']" } } },
         { "cnf-stale",
-          "10.0.0.2",
+          "10.0.0.1",
           "not members: 10.0.0.9",
           "cnf remove",
           false,
-          { { S "cnf.nodes.2", "{'addresses':['10.0.0.9']}" } } },
+          { { "hosts.0.survey.cnf.nodes.2", "{'addresses':['10.0.0.9']}" } } },
         { "cnf-stale",
-          "10.0.0.2",
+          "10.0.0.1",
           "no etcd node for these members: 10.0.0.2",
           "cnf add",
           false,
-          { { S "cnf.nodes", "[{'addresses':['10.0.0.1']}]" } } },
+          { { "hosts.0.survey.cnf.nodes", "[{'addresses':['10.0.0.1']}]" } } },
         { "room-low",
           "10.0.0.2",
           "has 95 MiB free; etcd needs 512 MiB",
@@ -433,11 +433,11 @@ static const struct {
           false,
           { { F "config.settings_error", "'no key file'" } } },
         { "not-checked",
-          "10.0.0.2",
+          "10.0.0.1",
           "dh9 does not resolve",
           "doctor",
           false,
-          { { S "cnf.nodes.1", "{'host':'dh9','addresses':[]}" } } },
+          { { "hosts.0.survey.cnf.nodes.1", "{'host':'dh9','addresses':[]}" } } },
 };
 
 static const json_t *find(const json_t *findings, const char *id) {
@@ -699,9 +699,11 @@ static void test_fault_tolerance(void **state) {
         } cases[] = {
                 { 1, {} },
                 { 0, { { M "health", "'no answer'" } } },
-                { 0, { { M "active_peers", "[161]" }, { "members.2.active_peers", "[161]" } } },
-                { 1, { { M "active_peers", "[161]" }, { "members.2.active_peers", "[161,162]" } } },
-                { 1, { { M "active_peers", "[161]" } } },
+                { 0, { { M "active_peers", "[161]" } } },
+                { 1, { { M "active_peers", "[161]" }, { S "peers.1", "{'url':'https://10.0.0.3:2380'}" } } },
+                { 0,
+                  { { S "peers.1", "{'url':'https://10.0.0.3:2380','error':'x'}" },
+                    { "hosts.2.survey.peers.1", "{'url':'https://10.0.0.2:2380','error':'x'}" } } },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {

@@ -118,9 +118,13 @@ void check_removal_quorum(Examiner *e) {
 
 /* ---- data ---- */
 
-/* A member whose data differs is what a replacement is for. As the leader it would hand that data to the new node. */
-static bool is_being_replaced(const Examiner *e, const ViewMember *m) {
-        return e->moment == MOMENT_PREFLIGHT && m->id == e->view->job.leaving && m->id != e->view->cluster.leader;
+/* A member whose data differs is what a removal or a replacement is for. As the leader it would hand that data to its
+ * replacement. */
+static bool is_taken_out(const Examiner *e, const ViewMember *m) {
+        if (m->id != e->view->job.leaving)
+                return false;
+
+        return e->moment == MOMENT_REMOVAL || m->id != e->view->cluster.leader;
 }
 
 void check_data(Examiner *e) {
@@ -130,7 +134,7 @@ void check_data(Examiner *e) {
                 const char *label = member_label(m);
                 Finding *f;
 
-                if (m->data == DATA_DIFFERS && !is_being_replaced(e, m)) {
+                if (m->data == DATA_DIFFERS && !is_taken_out(e, m)) {
                         f = finding_add(e, label, NULL,
                                         "its data at revision %" PRId64 " differs from that of the majority",
                                         e->view->cluster.data_revision);

@@ -136,12 +136,17 @@ static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, c
         }
 }
 
-/* The installer gives all hosts the same file, so a fault is reported for the first host that has it. */
-static bool is_reported(const Examiner *e, const ViewHost *h) {
-        for (const ViewHost *other = e->view->hosts; other < h; other++)
-                if (is_host_of_member(e->view, other) && json_equal(other->survey.cnf.nodes, h->survey.cnf.nodes))
-                        return true;
-        return false;
+/* One copy of the file counts: this host's, or else that of the first member that has one. */
+static const ViewHost *host_with_cnf(const View *v) {
+        const ViewHost *found = NULL;
+
+        FOREACH_VIEW_HOST(h, v) {
+                if (!json_is_array(h->survey.cnf.nodes) && !h->survey.cnf.error)
+                        continue;
+                if (h->this_host || (!found && is_host_of_member(v, h)))
+                        found = h;
+        }
+        return found;
 }
 
 void check_cnf(Examiner *e, const ViewHost *h) {
@@ -150,7 +155,7 @@ void check_cnf(Examiner *e, const ViewHost *h) {
         json_t *node;
         size_t i;
 
-        if (!json_is_array(nodes) || !is_settled(e->view) || !is_host_of_member(e->view, h) || is_reported(e, h))
+        if (!json_is_array(nodes) || !is_settled(e->view) || h != host_with_cnf(e->view))
                 return;
 
         json_array_foreach (nodes, i, node) {
@@ -175,6 +180,9 @@ void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
 
         if (h->survey.package.error)
                 add_unchecked(e, h->address, DH_PACKAGE, h->survey.package.error);
+        if (h != host_with_cnf(e->view))
+                return;
+
         if (h->survey.cnf.error)
                 add_unchecked(e, h->address, CNF_INSTALLED, h->survey.cnf.error);
         if (!unresolved)

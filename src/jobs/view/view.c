@@ -126,21 +126,47 @@ static bool misses_peer(const ViewMember *m, const ViewMember *peer) {
         return true;
 }
 
-/* Both ends have to say that they are apart: etcd 3.5 may take a connected peer for lost until it is restarted. */
-static bool are_linked(const ViewMember *a, const ViewMember *b) {
-        return a == b || !misses_peer(a, b) || !misses_peer(b, a);
+/* Returns the result of the member's own try of that peer, or NULL if its host has made none. */
+static const ViewPeer *find_try(const View *v, const ViewMember *m, const ViewMember *peer) {
+        const ViewHost *h = view_host(v, m->address);
+
+        for (size_t i = 0; h && i < h->survey.n_peers; i++)
+                if (streq(h->survey.peers[i].url, peer->peer_url))
+                        return h->survey.peers + i;
+        return NULL;
+}
+
+/* etcd's messages travel both ways if one of the two can connect. A try counts more than the metrics: etcd 3.5 may take
+ * a connected peer for lost until it is restarted, and a lost one for connected as long as its own dial hangs. */
+static bool are_linked(const View *v, const ViewMember *a, const ViewMember *b) {
+        const ViewPeer *there = find_try(v, a, b), *back = find_try(v, b, a);
+
+        if (a == b || (there && !there->error) || (back && !back->error))
+                return true;
+        if (there && back)
+                return false;
+
+        return !misses_peer(a, b) && !misses_peer(b, a);
 }
 
 /* Returns whether one of the voters whose bits are set reaches enough of the others to lead them. */
-static bool can_elect(const ViewMember *const *voters, size_t n, unsigned alive, size_t quorum) {
+static bool can_elect(const View *v, const ViewMember *const *voters, size_t n, unsigned alive, size_t quorum) {
         for (size_t i = 0; i < n; i++) {
                 size_t votes = 0;
 
                 for (size_t k = 0; k < n; k++)
-                        votes += (alive >> i & 1) && (alive >> k & 1) && are_linked(voters[i], voters[k]);
+                        votes += (alive >> i & 1) && (alive >> k & 1) && are_linked(v, voters[i], voters[k]);
                 if (votes >= quorum)
                         return true;
         }
+        return false;
+}
+
+bool view_has_voters_apart(const View *v) {
+        FOREACH_VIEW_MEMBER(a, v)
+        FOREACH_VIEW_MEMBER(b, v)
+        if (!a->learner && !b->learner && member_works(a) && member_works(b) && !are_linked(v, a, b))
+                return true;
         return false;
 }
 
@@ -165,7 +191,7 @@ size_t view_fault_tolerance(const View *v) {
         for (unsigned alive = 0; alive < 1U << n; alive++) {
                 size_t failed = n - (size_t) __builtin_popcount(alive);
 
-                if (failed <= tolerance && !can_elect(working, n, alive, quorum))
+                if (failed <= tolerance && !can_elect(v, working, n, alive, quorum))
                         tolerance = failed > 0 ? failed - 1 : 0;
         }
         return tolerance;

@@ -185,6 +185,7 @@ uint64_t view_db_size(const View *v);    /* the largest */
 /* Returns how many working voters may fail, whichever they are, while the others still form a quorum. Voters that are
  * not connected to each other do not. */
 size_t view_fault_tolerance(const View *v);
+bool view_has_voters_apart(const View *v);
 
 /* Returns a sentence for each alarm with the commands that clear it, or NULL. Caller frees. */
 char *view_explain_alarms(const View *v, bool by_address);

@@ -317,8 +317,9 @@ class Package(LabCase):
         self.lab.write("dh2", "/etc/ssh/sshd_config.d/10-test.conf", "HostKey /etc/ssh/ssh_host_ecdsa_key\n"
                        "HostKeyAlgorithms ecdsa-sha2-nistp256\nPubkeyAcceptedAlgorithms ecdsa-sha2-nistp256\n")
         self.lab.exec("dh2", ["systemctl", "restart", "ssh"])
-        done = self.dhetcd("doctor")
-        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        done = self.dhetcd("--json=short", "doctor")
+        found = {f["id"] for f in json.loads(done.stdout) if f["severity"] != "note"}
+        self.assertEqual(found, {"cnf-stale"}, done.stdout + done.stderr)  # the installer has not run since the addition
 
 
 if __name__ == "__main__":
