@@ -29,7 +29,7 @@ static int list_members(Work *w, void *userdata, char **reterr) {
 static int plan_voters(Work *w, const View *v) {
         unsigned number = 0;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 char host[HOST_MAX];
                 uint16_t port;
                 Host *h;

@@ -13,9 +13,9 @@ static void advise_renewal(const View *v, const HostFacts *facts, Finding *f) {
         _cleanup_strv_ char **addresses = NULL;
         _cleanup_free_ char *list = NULL;
 
-        FOREACH_VIEW_MEMBER(m, v)
-        if (member_address(m) && strv_append(&addresses, m->address) < 0)
-                return;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_address(m) && strv_append(&addresses, m->address) < 0)
+                        return;
 
         list = strv_join(addresses, " ");
         finding_command(f, NULL, "%s --self-signed --servers %s --cluster-id %s --root-user-dhadmin # page, step 3",

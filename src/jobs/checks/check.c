@@ -162,11 +162,11 @@ static void run_check(Examiner *e) {
         if (e->check->once)
                 e->check->once(e);
 
-        FOREACH_VIEW_HOST(h, v)
-        if (e->check->host && json_is_object(h->facts.answer))
-                e->check->host(e, h);
+        FOREACH_VIEW_HOST (h, v)
+                if (e->check->host && json_is_object(h->facts.answer))
+                        e->check->host(e, h);
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 bool leaves = m->id != 0 && m->id == v->job.leaving;
 
                 /* That the member which a job takes out does not work is no obstacle, but the job's reason. */

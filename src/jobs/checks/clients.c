@@ -182,7 +182,7 @@ static void examine_incomplete(Faults *faults, const ViewClient *client) {
         if (!folder_works(e->view, client))
                 return;
 
-        FOREACH_VIEW_MEMBER(m, e->view) {
+        FOREACH_VIEW_MEMBER (m, e->view) {
                 bool will_vote = !m->learner || e->moment == MOMENT_GATE;
 
                 if (will_vote && member_works(m) && m->id != e->view->job.leaving && !may_reach(e->view, client, m))

@@ -33,9 +33,9 @@ static bool lists_member(const ClusterEntries *entries, const ViewMember *m) {
 }
 
 static bool is_peer_url_of_member(const View *v, const char *url) {
-        FOREACH_VIEW_MEMBER(m, v)
-        if (streq(m->peer_url, url))
-                return true;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (streq(m->peer_url, url))
+                        return true;
         return false;
 }
 
@@ -46,9 +46,9 @@ static char *compare_list(const View *v, const char *initial_cluster) {
         if (!initial_cluster || cluster_entries_parse(initial_cluster, &entries, NULL) < 0)
                 return strdup("is not a list of members");
 
-        FOREACH_VIEW_MEMBER(m, v)
-        if (!m->learner && !lists_member(entries, m))
-                return format("lacks %s=%s", m->name ?: "", m->peer_url ?: "");
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!m->learner && !lists_member(entries, m))
+                        return format("lacks %s=%s", m->name ?: "", m->peer_url ?: "");
 
         for (size_t i = 0; i < entries->n; i++)
                 if (!is_peer_url_of_member(v, entries->items[i].peer_url))
@@ -66,7 +66,7 @@ static int compare_entries(const void *a, const void *b) {
 static char *list_of_voters(const View *v) {
         _cleanup_strv_ char **entries = NULL;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 _cleanup_free_ char *entry = NULL;
 
                 if (m->learner)
@@ -189,8 +189,8 @@ static const json_t *settings_of(const View *v, const ViewHost *h) {
 static size_t count_alike(const View *v, const json_t *settings) {
         size_t n = 0;
 
-        FOREACH_VIEW_HOST(h, v)
-        n += !is_new_node(h) && settings_of(v, h) && json_equal(settings_of(v, h), settings);
+        FOREACH_VIEW_HOST (h, v)
+                n += !is_new_node(h) && settings_of(v, h) && json_equal(settings_of(v, h), settings);
         return n;
 }
 
@@ -198,7 +198,7 @@ static const ViewHost *usual_host(const View *v) {
         const ViewHost *usual = NULL;
         size_t most = 0;
 
-        FOREACH_VIEW_HOST(h, v) {
+        FOREACH_VIEW_HOST (h, v) {
                 size_t n = is_new_node(h) || !settings_of(v, h) ? 0 : count_alike(v, settings_of(v, h));
 
                 if (n > most || (n > 0 && n == most && h->this_host)) {
@@ -210,9 +210,9 @@ static const ViewHost *usual_host(const View *v) {
 }
 
 static bool a_member_has(const View *v, const char *key, const char *value) {
-        FOREACH_VIEW_HOST(h, v)
-        if (!is_new_node(h) && settings_of(v, h) && streq(json_get_string(settings_of(v, h), key), value))
-                return true;
+        FOREACH_VIEW_HOST (h, v)
+                if (!is_new_node(h) && settings_of(v, h) && streq(json_get_string(settings_of(v, h), key), value))
+                        return true;
         return false;
 }
 

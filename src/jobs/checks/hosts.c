@@ -10,7 +10,7 @@
 #define CLOCK_BEHIND_MAX ((int64_t) (10 * USEC_PER_SEC)) /* etcd tolerates this at its start */
 
 void check_host_silent(Examiner *e) {
-        FOREACH_VIEW_HOST(h, e->view) {
+        FOREACH_VIEW_HOST (h, e->view) {
                 Finding *f;
 
                 if (!h->error || h->role == ROLE_LEFT) /* a host that has left the cluster holds up no job */
@@ -113,9 +113,9 @@ static const ViewHost *reference_admin(const View *v) {
         if (own && own->admin.name)
                 return own;
 
-        FOREACH_VIEW_HOST(h, v)
-        if (h->admin.name)
-                return h;
+        FOREACH_VIEW_HOST (h, v)
+                if (h->admin.name)
+                        return h;
         return NULL;
 }
 
@@ -146,7 +146,7 @@ static bool is_other_job(const View *v, const json_t *job) {
 }
 
 bool a_job_may_be_at_work(const View *v) {
-        FOREACH_VIEW_HOST(h, v) {
+        FOREACH_VIEW_HOST (h, v) {
                 if (h->facts.lock.job && !view_facts(v, h->facts.lock.coordinator))
                         return true;
 

@@ -53,7 +53,7 @@ static void report_impostors(Examiner *e) {
         const ViewCluster *c = &e->view->cluster;
         uint64_t expected = c->list ? c->list->cluster_id : 0;
 
-        FOREACH_VIEW_MEMBER(m, e->view) {
+        FOREACH_VIEW_MEMBER (m, e->view) {
                 Finding *f;
 
                 if (!member_answers(m) || (m->id != 0 && m->id == e->view->job.leaving))
@@ -101,7 +101,7 @@ void check_removal_quorum(Examiner *e) {
         const ViewMember *leaving = view_member_by_id(e->view, e->view->job.leaving);
         size_t others = 0, healthy = 0;
 
-        FOREACH_VIEW_MEMBER(m, e->view) {
+        FOREACH_VIEW_MEMBER (m, e->view) {
                 if (m->learner || m == leaving)
                         continue;
 
@@ -130,7 +130,7 @@ static bool is_taken_out(const Examiner *e, const ViewMember *m) {
 void check_data(Examiner *e) {
         const ViewMember *first_disputed = NULL;
 
-        FOREACH_VIEW_MEMBER(m, e->view) {
+        FOREACH_VIEW_MEMBER (m, e->view) {
                 const char *label = member_label(m);
                 Finding *f;
 

@@ -166,7 +166,7 @@ void check_proxy(Examiner *e, const ViewHost *h) {
         if (!is_node(h) || !h->facts.proxy.exempt)
                 return;
 
-        FOREACH_VIEW_HOST(other, e->view) {
+        FOREACH_VIEW_HOST (other, e->view) {
                 if (other == h || !is_node(other) || is_exempt(h->facts.proxy.exempt, other->address))
                         continue;
 

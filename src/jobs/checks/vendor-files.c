@@ -53,9 +53,9 @@ void check_package(Examiner *e, const ViewHost *h) {
                 (void) json_array_append_new(addresses, json_string(address));
         }
 
-        FOREACH_VIEW_MEMBER(m, e->view)
-        if (!has_names && is_started_voter(m) && !json_has_string(addresses, m->address))
-                report_package(e, h, "lack the member", m->address);
+        FOREACH_VIEW_MEMBER (m, e->view)
+                if (!has_names && is_started_voter(m) && !json_has_string(addresses, m->address))
+                        report_package(e, h, "lack the member", m->address);
 }
 
 /* ---- cluster.cnf ---- */
@@ -92,9 +92,9 @@ static bool lists_member(const View *v, const json_t *nodes, const ViewMember *m
 }
 
 static bool is_member(const View *v, const json_t *node) {
-        FOREACH_VIEW_MEMBER(m, v)
-        if (member_address(m) && names_member(v, node, m))
-                return true;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_address(m) && names_member(v, node, m))
+                        return true;
         return false;
 }
 
@@ -140,7 +140,7 @@ static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, c
 static const ViewHost *host_with_cnf(const View *v) {
         const ViewHost *found = NULL;
 
-        FOREACH_VIEW_HOST(h, v) {
+        FOREACH_VIEW_HOST (h, v) {
                 if (!json_is_array(h->survey.cnf.nodes) && !h->survey.cnf.error)
                         continue;
                 if (h->this_host || (!found && is_host_of_member(v, h)))
@@ -165,7 +165,7 @@ void check_cnf(Examiner *e, const ViewHost *h) {
                         e->out_of_memory = true;
         }
 
-        FOREACH_VIEW_MEMBER(m, e->view) {
+        FOREACH_VIEW_MEMBER (m, e->view) {
                 if (find_unresolved(nodes) || !is_started_voter(m) || lists_member(e->view, nodes, m))
                         continue;
                 if (strv_append(&missing, m->address) < 0)

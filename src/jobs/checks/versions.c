@@ -28,14 +28,14 @@ static const ViewMember *usual_member(const View *v) {
         const ViewMember *usual = NULL;
         size_t most = 0;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 size_t n = 0;
 
                 if (m->learner || !version_of(m))
                         continue;
 
-                FOREACH_VIEW_MEMBER(other, v)
-                n += !other->learner && stays(v, other) && streq(version_of(other), version_of(m));
+                FOREACH_VIEW_MEMBER (other, v)
+                        n += !other->learner && stays(v, other) && streq(version_of(other), version_of(m));
                 if (!usual || n > most) {
                         most = n;
                         usual = m;
@@ -57,12 +57,12 @@ static void compare_version(Examiner *e, const char *host, const char *version, 
 }
 
 static void compare_all(Examiner *e, bool minor) {
-        FOREACH_VIEW_MEMBER(m, e->view)
-        if (stays(e->view, m))
-                compare_version(e, member_address(m), version_of(m), minor);
+        FOREACH_VIEW_MEMBER (m, e->view)
+                if (stays(e->view, m))
+                        compare_version(e, member_address(m), version_of(m), minor);
 
-        FOREACH_VIEW_HOST(h, e->view)
-        compare_version(e, h->address, h->survey.etcd.version, minor);
+        FOREACH_VIEW_HOST (h, e->view)
+                compare_version(e, h->address, h->survey.etcd.version, minor);
 }
 
 void check_minor_versions(Examiner *e) {

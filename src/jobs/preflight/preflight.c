@@ -95,10 +95,10 @@ static int examine_hosts(Work *w, View *v, char **reterr) {
 }
 
 static bool a_listener_refused(const View *v) {
-        FOREACH_VIEW_HOST(h, v)
-        for (size_t i = 0; i < h->survey.n_peers; i++)
-                if (h->survey.peers[i].refused)
-                        return true;
+        FOREACH_VIEW_HOST (h, v)
+                for (size_t i = 0; i < h->survey.n_peers; i++)
+                        if (h->survey.peers[i].refused)
+                                return true;
         return false;
 }
 

@@ -205,9 +205,9 @@ int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, 
 static uint64_t newest_index(const View *v) {
         uint64_t index = 0;
 
-        FOREACH_VIEW_MEMBER(m, v)
-        if (m->health > MEMBER_OTHER && m->status.raft_index > index)
-                index = m->status.raft_index;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (m->health > MEMBER_OTHER && m->status.raft_index > index)
+                        index = m->status.raft_index;
         return index;
 }
 
@@ -260,7 +260,7 @@ static int query_members(Work *w, View *v) {
         uint64_t index;
         int r;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 const Host *planned = work_find_member(w, m->id);
 
                 if (planned && host_is_lost(planned) && (host_leaves(planned) || w->request->kind == JOB_BACKUP))
@@ -272,7 +272,7 @@ static int query_members(Work *w, View *v) {
         }
 
         index = newest_index(v);
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 if (!member_answers(m) || m->status.raft_applied_index + m->lag >= index)
                         continue;
 
@@ -285,7 +285,7 @@ static int query_members(Work *w, View *v) {
 
 /* It comes after the status of all: each question about alarms is a raft entry, and would appear as lag. */
 static int query_alarms(Work *w, View *v) {
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 int r;
 
                 if (!member_works(m) || m->learner)
@@ -350,14 +350,14 @@ int view_query_members(Work *w, View *v) {
 
         /* A member whose peer port answers is alive, and keeps the quorum from being called lost. */
         if (v->cluster.source == LIST_OF_ONE_MEMBER)
-                FOREACH_VIEW_MEMBER(m, v)
-        m->silent = m->silent && !(m->peer_url && quorum_peer_answers(w, m->peer_url));
+                FOREACH_VIEW_MEMBER (m, v)
+                        m->silent = m->silent && !(m->peer_url && quorum_peer_answers(w, m->peer_url));
 
         return v->cluster.list ? find_strangers(w, &v->cluster) : 0;
 }
 
 int view_query_metrics(Work *w, View *v) {
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 int r;
 
                 if (!member_works(m))

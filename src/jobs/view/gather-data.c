@@ -153,9 +153,9 @@ int view_compare_data(Work *w, View *v) {
         if (!voters)
                 return -ENOMEM;
 
-        FOREACH_VIEW_MEMBER(m, v)
-        if (!m->learner && member_works(m))
-                voters[round.n++].member = m;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!m->learner && member_works(m))
+                        voters[round.n++].member = m;
         if (round.n < 2)
                 return 0;
 

@@ -166,7 +166,7 @@ static int add_own_host(Work *w, const HostFacts *own, char **reterr) {
 static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, char **reterr) {
         int r;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 r = add_examined_host(w, member_address(m));
                 if (r < 0)
                         return r;
@@ -191,7 +191,7 @@ static int examine_hosts(Work *w, View *v) {
                 if (r < 0)
                         return r;
 
-                FOREACH_VIEW_HOST(h, v) {
+                FOREACH_VIEW_HOST (h, v) {
                         r = add_examined_host(w, h->facts.lock.coordinator);
                         if (r < 0)
                                 return r;

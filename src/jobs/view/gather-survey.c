@@ -53,7 +53,7 @@ static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
         const View *v = s->view;
         int r;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 if (!is_peer(s, from) || !runs(m) || streq(m->address, from->address))
                         continue;
 
@@ -62,7 +62,7 @@ static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
                         return r;
         }
 
-        FOREACH_VIEW_HOST(node, v) {
+        FOREACH_VIEW_HOST (node, v) {
                 if (!(s->flags & SURVEY_NEW_NODES) || node == from || !has_not_started(v, node))
                         continue;
 
@@ -83,8 +83,8 @@ static json_t *listener_request(const Survey *s, const ViewHost *node) {
         if (!listens(s->view, node))
                 return NULL;
 
-        FOREACH_VIEW_HOST(h, s->view)
-        connections += h != node && is_peer(s, h);
+        FOREACH_VIEW_HOST (h, s->view)
+                connections += h != node && is_peer(s, h);
         return json_pack("{ss si}", "address", node->address, "connections", connections);
 }
 
@@ -92,12 +92,12 @@ static json_t *listener_request(const Survey *s, const ViewHost *node) {
 static json_t *clients_request(const View *v) {
         _cleanup_json_ json_t *skip = json_array();
 
-        FOREACH_VIEW_MEMBER(m, v)
-        if (!member_answers(m) && member_address(m) && json_array_append_new(skip, json_string(m->address)) < 0)
-                return NULL;
-        FOREACH_VIEW_HOST(h, v)
-        if (has_not_started(v, h) && json_array_append_new(skip, json_string(h->address)) < 0)
-                return NULL;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!member_answers(m) && member_address(m) && json_array_append_new(skip, json_string(m->address)) < 0)
+                        return NULL;
+        FOREACH_VIEW_HOST (h, v)
+                if (has_not_started(v, h) && json_array_append_new(skip, json_string(h->address)) < 0)
+                        return NULL;
 
         return json_pack("{sO sb}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM);
 }
@@ -107,9 +107,9 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
         if (node->facts.unit.program)
                 return node->facts.unit.program;
 
-        FOREACH_VIEW_HOST(h, v)
-        if (h->facts.unit.program && view_member_at(v, h->address))
-                return h->facts.unit.program;
+        FOREACH_VIEW_HOST (h, v)
+                if (h->facts.unit.program && view_member_at(v, h->address))
+                        return h->facts.unit.program;
         return NULL;
 }
 

@@ -54,7 +54,7 @@ json_t *view_cluster_to_json(const View *v) {
         const ViewCluster *c = &v->cluster;
         int voters = (int) view_voters(v), healthy = 0, working = 0;
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 if (json_array_append_new(rows, member_to_json(v, m)) < 0)
                         return NULL;
                 healthy += !m->learner && m->health == MEMBER_HEALTHY;

@@ -25,7 +25,7 @@ void view_cluster_done(ViewCluster *c) {
 }
 
 void view_hosts_done(View *v) {
-        FOREACH_VIEW_HOST(h, v) {
+        FOREACH_VIEW_HOST (h, v) {
                 host_facts_done(&h->facts);
                 free(h->error);
                 free(h->admin.name);
@@ -43,16 +43,16 @@ void view_done(View *v) {
 }
 
 ViewHost *view_host(const View *v, const char *address) {
-        FOREACH_VIEW_HOST(h, v)
-        if (streq(h->address, address))
-                return h;
+        FOREACH_VIEW_HOST (h, v)
+                if (streq(h->address, address))
+                        return h;
         return NULL;
 }
 
 ViewHost *view_this_host(const View *v) {
-        FOREACH_VIEW_HOST(h, v)
-        if (h->this_host)
-                return h;
+        FOREACH_VIEW_HOST (h, v)
+                if (h->this_host)
+                        return h;
         return NULL;
 }
 
@@ -63,16 +63,16 @@ const HostFacts *view_facts(const View *v, const char *address) {
 }
 
 ViewMember *view_member_at(const View *v, const char *address) {
-        FOREACH_VIEW_MEMBER(m, v)
-        if (address && streq(member_address(m), address))
-                return m;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (address && streq(member_address(m), address))
+                        return m;
         return NULL;
 }
 
 ViewMember *view_member_by_id(const View *v, uint64_t id) {
-        FOREACH_VIEW_MEMBER(m, v)
-        if (id != 0 && m->id == id)
-                return m;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (id != 0 && m->id == id)
+                        return m;
         return NULL;
 }
 
@@ -89,8 +89,8 @@ const char *member_label(const ViewMember *m) {
 size_t view_voters(const View *v) {
         size_t n = 0;
 
-        FOREACH_VIEW_MEMBER(m, v)
-        n += !m->learner;
+        FOREACH_VIEW_MEMBER (m, v)
+                n += !m->learner;
         return n;
 }
 
@@ -100,17 +100,17 @@ bool view_quorum_is_lost(const View *v) {
         if (v->cluster.source != LIST_OF_ONE_MEMBER)
                 return false;
 
-        FOREACH_VIEW_MEMBER(m, v)
-        alive += !m->learner && !m->silent && m->health != MEMBER_NOT_STARTED;
+        FOREACH_VIEW_MEMBER (m, v)
+                alive += !m->learner && !m->silent && m->health != MEMBER_NOT_STARTED;
         return alive < view_voters(v) / 2 + 1;
 }
 
 uint64_t view_db_size(const View *v) {
         uint64_t size = 0;
 
-        FOREACH_VIEW_MEMBER(m, v)
-        if (member_answers(m) && m->status.db_size > size)
-                size = m->status.db_size;
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_answers(m) && m->status.db_size > size)
+                        size = m->status.db_size;
         return size;
 }
 
@@ -163,10 +163,10 @@ static bool can_elect(const View *v, const ViewMember *const *voters, size_t n, 
 }
 
 bool view_has_voters_apart(const View *v) {
-        FOREACH_VIEW_MEMBER(a, v)
-        FOREACH_VIEW_MEMBER(b, v)
-        if (!a->learner && !b->learner && member_works(a) && member_works(b) && !are_linked(v, a, b))
-                return true;
+        FOREACH_VIEW_MEMBER (a, v)
+                FOREACH_VIEW_MEMBER (b, v)
+                        if (!a->learner && !b->learner && member_works(a) && member_works(b) && !are_linked(v, a, b))
+                                return true;
         return false;
 }
 
@@ -174,7 +174,7 @@ size_t view_fault_tolerance(const View *v) {
         size_t quorum = view_voters(v) / 2 + 1, n = 0, tolerance;
         const ViewMember *working[LINKED_VOTERS_MAX];
 
-        FOREACH_VIEW_MEMBER(m, v) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 if (m->learner || !member_works(m))
                         continue;
                 if (n < ELEMENTSOF(working))
