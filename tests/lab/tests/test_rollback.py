@@ -93,6 +93,7 @@ class Faults:
     # A password of the cluster that cannot be read, because a directory is in its place.
     def test_04_generate_password_unreadable(self):
         path = "/etc/sysconfig/deephaven/etcd/client/schema/password"
+        self.clients_work = False
         self.lab.exec("dh1", ["mv", path, "/root/saved-password"])
         self.lab.exec("dh1", ["mkdir", path])
         try:
@@ -101,6 +102,7 @@ class Faults:
         finally:
             self.lab.exec("dh1", ["rmdir", path])
             self.lab.exec("dh1", ["mv", "/root/saved-password", path])
+        self.lab.check_clients()
 
     # Step 5: only the new node runs these scripts.
     def test_05_unpack_server_fails(self):
