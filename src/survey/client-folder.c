@@ -2,7 +2,9 @@
 
 #include "client-folder.h"
 
+#include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 
 #include "basic/error.h"
 #include "basic/files/untrusted-path.h"
@@ -40,6 +42,34 @@ ClientFolder *client_folder_free(ClientFolder *folder) {
         return NULL;
 }
 
+/* Root reads only files that nobody else can have written. The owner of a directory above could otherwise swap the
+ * folder between two reads, and have root's password sent to endpoints of their own. */
+static int read_roots_file(const char *path, char **ret) {
+        _cleanup_close_ int dir = -EBADF, fd = -EBADF;
+        _cleanup_free_ char *real = NULL;
+        struct stat st;
+        char *slash;
+        int r;
+
+        r = untrusted_path_resolve(path, &real, NULL);
+        if (r < 0)
+                return r;
+
+        slash = strrchr(real, '/');
+        *slash = '\0';
+        dir = untrusted_path_open(slash == real ? "/" : real);
+        if (dir < 0)
+                return dir;
+
+        fd = openat(dir, slash + 1, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return -errno;
+        if (!S_ISREG(st.st_mode) || st.st_uid != 0 || (st.st_mode & (S_IWGRP | S_IWOTH)))
+                return -EPERM;
+
+        return read_open_file(fd, FILE_SIZE_MAX, ret, NULL);
+}
+
 /* *ret stays NULL if the folder has no such file. */
 static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, char **reterr) {
         _cleanup_free_ char *path = NULL;
@@ -56,7 +86,10 @@ static int read_optional(const char *dir, const char *name, const json_t *future
         if (path_exists(path) == 0)
                 return 0;
 
-        r = untrusted_path_read(path, FILE_SIZE_MAX, ret, NULL, NULL);
+        r = geteuid() == 0 ? read_roots_file(path, ret) : untrusted_path_read(path, FILE_SIZE_MAX, ret, NULL, NULL);
+        if (r == -EPERM && geteuid() == 0)
+                return fail(reterr, r, "it is root's, but another account can change the file %s, so it is not tried",
+                            name);
         if (r < 0)
                 return fail(reterr, r, "the folder's owner cannot read the file %s: %s", name, strerror(-r));
         return 0;
@@ -176,6 +209,11 @@ static int read_tls(const char *dir, const json_t *future, ClientFolder *folder,
         return 0;
 }
 
+static void forget_login(ClientFolder *folder) {
+        free(TAKE_PTR(folder->user));
+        free_secret(TAKE_PTR(folder->password));
+}
+
 static int read_login(const char *dir, ClientFolder *folder, char **reterr) {
         int r;
 
@@ -192,8 +230,7 @@ static int read_login(const char *dir, ClientFolder *folder, char **reterr) {
         if (!folder->cert.text)
                 return fail(reterr, -ENOKEY, "the file %s is missing", folder->user ? "password" : "user");
 
-        free(TAKE_PTR(folder->user));
-        free_secret(TAKE_PTR(folder->password));
+        forget_login(folder);
         return 0;
 }
 
@@ -216,6 +253,10 @@ int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret
         r = read_login(dir, folder, reterr);
         if (r < 0)
                 return r;
+
+        /* The future files were derived from files that another process has read, by path. */
+        if (future && geteuid() == 0)
+                forget_login(folder);
 
         *ret = TAKE_PTR(folder);
         return 0;

@@ -18,7 +18,7 @@ typedef struct ClientFolder {
         char **endpoints; /* https://HOST:PORT; one at least */
         char *authority;  /* NULL: each endpoint's own host */
         PemFile cacert, cert, key;
-        char *user, *password; /* both NULL: it logs in by its certificate */
+        char *user, *password; /* both NULL: no login by password is tried */
 } ClientFolder;
 
 ClientFolder *client_folder_free(ClientFolder *folder);

@@ -7,7 +7,6 @@
 #include <curl/curl.h>
 #include <fcntl.h>
 #include <pwd.h>
-#include <sys/stat.h>
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
@@ -26,11 +25,26 @@ static int add_failure(json_t *answer, const char *what, int error, const char *
         return json_array_append_new(json_object_get(answer, "failures"), text) < 0 ? -ENOMEM : 0;
 }
 
-static bool is_client_folder(const char *path) {
-        _cleanup_free_ char *endpoints = format("%s/endpoints", path);
-        struct stat st;
+/* A folder counts as its owner's; one of root's as that of the owner of its endpoints. Fails without that file. */
+static int find_owner(const char *folder, Account *ret) {
+        _cleanup_free_ char *endpoints = format("%s/endpoints", folder);
+        Account of_endpoints;
+        int r;
 
-        return endpoints && lstat(endpoints, &st) >= 0;
+        if (!endpoints)
+                return -ENOMEM;
+
+        r = account_of_path(folder, ret);
+        if (r < 0)
+                return r;
+
+        r = path_exists(endpoints);
+        if (r <= 0)
+                return -ENOENT;
+
+        if (ret->uid == 0 && account_of_path(endpoints, &of_endpoints) >= 0)
+                *ret = of_endpoints;
+        return 0;
 }
 
 /* Sorts the client folders by owner: { UID: { "uid", "gid", "folders": [NAME] } }. */
@@ -55,7 +69,7 @@ static int list_folders(json_t *owners, char **reterr) {
 
                 if (!path)
                         return -ENOMEM;
-                if (!is_client_folder(path) || account_of_path(path, &owner) < 0)
+                if (find_owner(path, &owner) < 0)
                         continue;
                 if (++n > SURVEY_FOLDERS_MAX)
                         return fail(reterr, -E2BIG, "only the first %u folders are tried", SURVEY_FOLDERS_MAX);

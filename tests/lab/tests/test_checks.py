@@ -154,6 +154,15 @@ class Later(ChecksCase):
             with self.subTest(name=name), self.changed("dh2", path, command.format(path)):
                 self.assertRegex(self.assert_finds((finding, address(2))), f"client folder schema: .*{words}")
 
+    def test_1_folder_of_root(self):
+        """Root's password goes to no endpoint that another account could have chosen."""
+        folder = f"{CLIENTS}/of-root"
+        self.addCleanup(self.sh, "dh2", f"rm -r {folder}")
+        self.sh("dh2", f"cp -r {CLIENTS}/root {folder}")
+        self.assertEqual(self.doctor(), {})
+        self.sh("dh2", f"chown irisadmin {folder}/cacert")
+        self.assertIn("another account can change the file cacert", self.assert_finds(("client-broken", address(2))))
+
     def test_2_settings(self):
         with self.changed("dh3", CONFIG, f"echo 'tls-min-version: TLS1.3' >>{CONFIG}"):
             self.assertIn("tls-min-version is TLS1.3 there", self.assert_finds(("settings-differ", address(3))))
