@@ -6,7 +6,7 @@
 
 #include "basic/files/fs.h"
 #include "dhetcdd/job.h"
-#include "jobs/work.h"
+#include "jobs/core/work.h"
 
 /* What is read is written, and read again as the same. */
 static void check_job(const json_t *text) {
@@ -47,7 +47,7 @@ static void check_plan(const uint8_t *data, size_t size) {
         if (r < 0 || work_save_plan(w, NULL) < 0)
                 return;
         MUST(read_file(path, 1U << 24, false, &first, NULL) >= 0);
-        MUST(work_load_plan(again, NULL) >= 0 && again->n_hosts == w->n_hosts);
+        MUST(work_load_plan(again, NULL) >= 0 && again->roster.n_hosts == w->roster.n_hosts);
         MUST(work_save_plan(again, NULL) >= 0 && read_file(path, 1U << 24, false, &second, NULL) >= 0);
         MUST(streq(first, second));
 }

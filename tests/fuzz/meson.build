@@ -19,6 +19,7 @@ if get_option('fuzz')
     'last-words' : [[], remote, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], txn, []],
     'package' : [[], disk, []],
+    'survey' : [[], jobs, []],
   }
   fuzz_all = []
   foreach name, parts : fuzz_targets

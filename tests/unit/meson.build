@@ -8,6 +8,7 @@ else
     'authorities' : [[], disk],
     'calendar' : [['../../src/cli/verbs/calendar.c'], basic],
     'checks' : [['view-fixture.c'], jobs],
+    'client-folder' : [[], survey],
     'cluster-cnf' : [[], disk],
     'config' : [[], basic],
     'config-settings' : [[], disk],

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Another host's answer to Survey, as the checks read it. */
+
+#include "fuzz.h"
+
+#include "jobs/checks/check.h"
+
+static void check_findings(const View *v, Moment moment) {
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_json_ json_t *list = NULL;
+
+        MUST(checks_run(v, moment, NULL, &findings) >= 0);
+        for (const Finding *f = findings.first; f; f = f->next) {
+                MUST(fuzz_is_printable(f->evidence));
+                /* Nothing of the answer becomes a part of a command that a shell would expand. */
+                MUST(!f->command || !strpbrk(f->command, "$`"));
+        }
+        list = findings_to_json(&findings);
+        MUST(list);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        json_t *answer = json_loadb((const char *) data, size, 0, NULL);
+        ViewMember member = { .id = 0xa1, .name = "etcd-1", .address = "10.0.0.1", .health = MEMBER_HEALTHY };
+        ViewHost host = { .address = "10.0.0.1", .this_host = true, .role = ROLE_MEMBER };
+        EtcdMembers list = { .cluster_id = 0xc1 };
+        const View v = {
+                .cluster = { .source = LIST_OF_QUORUM, .list = &list, .members = &member, .n_members = 1 },
+                .hosts = &host,
+                .n_hosts = 1,
+        };
+
+        if (!answer)
+                return 0;
+
+        host_facts_read(json_object(), &host.facts);
+        MUST(view_survey_read(answer, &host.survey) >= 0);
+        check_findings(&v, MOMENT_DOCTOR);
+        check_findings(&v, MOMENT_PREFLIGHT);
+        view_survey_done(&host.survey);
+        host_facts_done(&host.facts);
+        return 0;
+}
