@@ -44,7 +44,8 @@ static json_t *node_new(const char *address, json_t *resolved) {
         return json_pack("{ss so}", "address", address, "names", names);
 }
 
-/* A member may advertise several client URLs. The first that other hosts can use is the one for endpoints. */
+/* A member may advertise several client URLs. Endpoints get the one at its own address, or else the first that is not
+ * on the loopback interface. */
 static int add_urls(json_t *node, const Host *h) {
         _cleanup_strv_ char **urls = NULL;
         json_t *names = json_object_get(node, "names");
@@ -61,7 +62,9 @@ static int add_urls(json_t *node, const Host *h) {
                 if (host_from_url(*url, host, &port) < 0 || is_loopback(host))
                         continue;
                 add_name(names, host);
-                if (!json_object_get(node, "url") && json_object_set_new(node, "url", json_string(*url)) < 0)
+                if (json_object_get(node, "url") && !streq(host, h->address))
+                        continue;
+                if (json_object_set_new(node, "url", json_string(*url)) < 0)
                         return -ENOMEM;
         }
         return 0;
