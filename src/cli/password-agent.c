@@ -27,13 +27,15 @@ static void run_agent(int ready, pid_t parent) {
 }
 
 void password_agent_open(void) {
+        static bool opened = false; /* polkit takes one agent for a process */
         _cleanup_close_ int ready = -EBADF;
         pid_t self = getpid(), child;
         int fds[2];
 
-        if (!args.ask_password || geteuid() == 0 || !isatty(STDIN_FILENO) || access(AGENT, X_OK) < 0 ||
+        if (opened || !args.ask_password || geteuid() == 0 || !isatty(STDIN_FILENO) || access(AGENT, X_OK) < 0 ||
             pipe2(fds, O_CLOEXEC) < 0)
                 return;
+        opened = true;
         ready = fds[0];
 
         child = fork();

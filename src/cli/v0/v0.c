@@ -4,7 +4,6 @@
 
 #include "basic/string-util.h"
 #include "cli/cli.h"
-#include "cli/follow.h"
 
 const char *v0_verb(const char *word) {
         return streq(word, "settle") ? "recover" : word;
@@ -21,19 +20,9 @@ bool v0_adds_one_by_one(char **nodes) {
                args.json == JSON_OFF && !args.until && !json_object_get(args.options, "require-odd");
 }
 
-static int add_one(char *node) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        int k = client_open(&bus);
-
-        if (k != EXIT_DONE)
-                return k;
-        return start_job(bus, "add", (char *[]){ node, NULL });
-}
-
-int v0_add_one_by_one(char **nodes) {
-        password_agent_open();
+int v0_add_one_by_one(char **nodes, int (*start)(const char *kind, char **nodes)) {
         for (size_t i = 0; nodes[i]; i++) {
-                int k = args.canceled ? EXIT_FAILED : add_one(nodes[i]);
+                int k = args.canceled ? EXIT_FAILED : start("add", (char *[]){ nodes[i], NULL });
 
                 if (k == EXIT_DONE)
                         continue;

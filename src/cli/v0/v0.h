@@ -15,5 +15,5 @@ const char *v0_replacement(const char *verb, const char *option);
  * the request goes to dhetcdd as it is, which refuses it. */
 bool v0_adds_one_by_one(char **nodes);
 
-/* Stops at the first job that does not succeed, and returns its exit code. */
-int v0_add_one_by_one(char **nodes);
+/* Runs each job with `start`. Stops at the first that does not succeed, and returns its exit code. */
+int v0_add_one_by_one(char **nodes, int (*start)(const char *kind, char **nodes));

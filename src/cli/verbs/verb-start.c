@@ -50,7 +50,7 @@ int verb_add(int argc, char **argv) {
         int k;
 
         if (v0_adds_one_by_one(argv + 1))
-                return v0_add_one_by_one(argv + 1);
+                return v0_add_one_by_one(argv + 1, start_job_of_kind);
         if (args.unit) /* the nodes of units that are started together become one job */
                 request_set("gather", json_true());
         if (!args.scheduled)
