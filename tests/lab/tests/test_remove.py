@@ -159,7 +159,10 @@ class Replace(LabCase):
         self.lab.exec("dh4", ["systemctl", "disable", "--now", "dh-etcd"], check=False)
         self.lab.exec("dh4", ["sh", "-c", "rm -rf /etc/etcd/dh/* /var/lib/etcd/dh/* /etc/systemd/system/dh-etcd.service*"
                                           " && systemctl daemon-reload"])
+        # dh2 and dh3 have left the cluster, and are no hosts of the job: only the installer gives their clients the new CA.
+        self.clients_work = False
         self.replace(4, 4)
+        self.lab.check_clients("dh1", "dh4", "dh5")
         self.assertEqual(self.addresses(), {address(n) for n in (1, 4, 5)})
         self.assert_voters(3)
         self.assert_nothing_left()
