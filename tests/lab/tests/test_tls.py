@@ -218,7 +218,9 @@ class Drawn(OwnLabCase):
         draw = random.Random(seed)
         chosen = {name: draw.choice(one[0]) for name, one in switches.SWITCHES.items() if name not in self.FIXED}
         print(f"seed {seed}: {chosen}", flush=True)
+        data_dir = chosen.pop("data_dir")  # with "wrong-owner" the first member would not start
         self.up(5, 1, **chosen)
+        self.lab.set_switch(None, data_dir=data_dir)
         old, gone = draw.sample((2, 3, 4), 2)
         left = [f"dh{n}" for n in (1, 2, 3, 4, 5) if n not in (old, gone)]
 
