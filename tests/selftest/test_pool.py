@@ -56,10 +56,10 @@ class Outcomes(PoolCase):
         self.assertEqual(self.cleaned, ["p-0-"])
 
         results = list(self.record.results.values())
-        lines = report.failures([r for r in results if r.outcome == "failed"], self.todo, self.record)
+        lines = report.failures([r for r in results if r.outcome == "failed"], self.todo, self.record, 7)
         end = (lines + report.totals(results, [], 6, 9))[-25:]
         self.assertIn("AssertionError: 1 != 2 : noise", end)
-        self.assertEqual(end[-3:], ["repeat: tests/lab/run-tests toy.Toy",
+        self.assertEqual(end[-3:], ["repeat: tests/lab/run-tests toy.Toy --seed 7",
                                     "lab: 1 of the 6 chosen tests did not run; continue with --resume",
                                     "lab: 4 of 9 tests ran: 1 passed, 3 failed; 1 skipped"])
 

@@ -48,7 +48,7 @@ def choose(classes: list[TestClass], args: argparse.Namespace) -> tuple[set[str]
         return tests, f"{len(tests)} named tests"
     if args.all:
         return {test for cls in classes for test in cls.tests}, "all tests"
-    seed = args.seed if args.seed is not None else int(run([str(paths.TREE / "tests/seed")]).stdout)
+    seed = args.seed
     core = draw.core(classes)
     draw.check_drawable(classes, core)
     drawn = draw.rotation(classes, core, seed)
@@ -69,7 +69,7 @@ def take_down(prefix: str) -> None:
             Lab(name=lab.name).down()
 
 
-def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: int) -> int:
+def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: int, seed: int) -> int:
     tests = draw.remaining(classes, chosen, record.passed())
     kept = [record.results[test] for test in sorted(chosen - tests)]
     todo = draw.batches(classes, tests)
@@ -101,12 +101,15 @@ def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: 
 
     ended = list(results.values())
     failed = [result for result in ended if result.outcome == FAILED]
-    print(*report.underestimated(classes, ended), *report.failures(failed, todo, record), "",
+    print(*report.underestimated(classes, ended), *report.failures(failed, todo, record, seed), "",
           *report.totals(ended, kept, len(chosen), sum(len(cls.tests) for cls in classes)), sep="\n")
     return 1 if failed or len(ended) < len(tests) else 0
 
 
 def work(args: argparse.Namespace) -> int:
+    if args.seed is None:
+        args.seed = int(run([str(paths.TREE / "tests/seed")]).stdout)
+    os.environ["DHETCD_SEED"] = str(args.seed)  # for tests that draw something themselves
     classes = catalog.load(TESTS)
     chosen, how = choose(classes, args)
     if args.list:
@@ -116,7 +119,7 @@ def work(args: argparse.Namespace) -> int:
     print(how, flush=True)
     preconditions.check()
     record = Record(args.results.resolve(), commit(), args.resume)
-    return run_tests(classes, chosen, record, args.jobs)
+    return run_tests(classes, chosen, record, args.jobs, args.seed)
 
 
 def main() -> int:

@@ -35,12 +35,12 @@ def command(test: str, todo: list[Batch]) -> str:
     return f"tests/lab/run-tests {' '.join(batch.tests)}"
 
 
-def failures(failed: list[Result], todo: list[Batch], record: Record) -> list[str]:
+def failures(failed: list[Result], todo: list[Batch], record: Record, seed: int) -> list[str]:
     """The first failure comes last, because later ones may be its consequences."""
     lines = []
     for result in reversed(failed):
         lines += ["", f"FAILED: {result.test}", *excerpt(result.detail), f"log:    {record.failure_log(result.test)}",
-                  f"repeat: {command(result.test, todo)}"]
+                  f"repeat: {command(result.test, todo)} --seed {seed}"]
     return lines
 
 
