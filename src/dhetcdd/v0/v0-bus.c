@@ -9,6 +9,7 @@
 
 #include "basic/files/json-file.h"
 #include "bus/names.h"
+#include "bus/vtable.h"
 #include "dhetcdd/manager/manager-internal.h"
 
 #define INSTALLS_DIR DHETCD_STATE_DIR "/installs"
@@ -185,21 +186,18 @@ static int refuse_old_plan(sd_bus_message *message, void *userdata, sd_bus_error
                                 "flags); see org.dhetcd1(5)");
 }
 
-#define DEPRECATED(name, in, out, handler)                                                                             \
-        SD_BUS_METHOD(name, in, out, handler, SD_BUS_VTABLE_UNPRIVILEGED | SD_BUS_VTABLE_DEPRECATED)
-
 static const sd_bus_vtable v0_vtable[] = {
         SD_BUS_VTABLE_START(0),
-        DEPRECATED("AddNodes", "asa{sv}t", "s", method_start),
-        DEPRECATED("Rescue", "a{sv}t", "s", method_start),
-        DEPRECATED("Repair", "t", "s", method_start),
-        DEPRECATED("Install", "sa{sv}t", "s", method_start),
-        DEPRECATED("Grow", "sasa{sv}t", "s", method_start),
-        DEPRECATED("GetInstall", "s", "s", method_get_install),
-        DEPRECATED("ListInstalls", "", "s", method_list_installs),
-        DEPRECATED("Look", "", "s", manager_method_probe),
-        DEPRECATED("SettleJob", "s", "", method_settle_job),
-        DEPRECATED("SettleAll", "", "as", method_settle_all),
+        DEPRECATED("AddNodes", "asa{sv}t", ARG(nodes) ARG(options) ARG(flags), "s", ARG(job), method_start),
+        DEPRECATED("Rescue", "a{sv}t", ARG(options) ARG(flags), "s", ARG(job), method_start),
+        DEPRECATED("Repair", "t", ARG(flags), "s", ARG(job), method_start),
+        DEPRECATED("Install", "sa{sv}t", ARG(dir) ARG(options) ARG(flags), "s", ARG(install), method_start),
+        DEPRECATED("Grow", "sasa{sv}t", ARG(dir) ARG(nodes) ARG(options) ARG(flags), "s", ARG(install), method_start),
+        DEPRECATED("GetInstall", "s", ARG(install), "s", ARG(json), method_get_install),
+        DEPRECATED("ListInstalls", "", , "s", ARG(json), method_list_installs),
+        DEPRECATED("Look", "", , "s", ARG(json), manager_method_probe),
+        DEPRECATED("SettleJob", "s", ARG(job), "", , method_settle_job),
+        DEPRECATED("SettleAll", "", , "as", ARG(jobs), method_settle_all),
         SD_BUS_VTABLE_END,
 };
 
