@@ -138,7 +138,7 @@ static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost 
 static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
         const Survey *s = userdata;
         ViewHost *host = view_host(s->view, h->address);
-        json_t *request, *answer;
+        json_t *request = NULL, *answer = NULL;
         int r;
 
         if (!host || !host->facts.answer)
