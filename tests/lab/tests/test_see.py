@@ -504,7 +504,7 @@ class See(LabCase):
         for words in ("Requested by: root\n", f"Cluster ID: {cluster}\n", f"Members before: {both}\n",
                       f"Members after: {both}, etcd-3 on dh3 ({address(3)})\n", "wait: yes, restart: needed",
                       f"\nFiles on dh1 ({address(1)})\n", f"\nFiles on dh3 ({address(3)})\n",
-                      f"\n+https://{address(1)}:2379,https://{address(2)}:2379,https://{address(3)}:2379\n"):
+                      f"\n https://{address(1)}:2379\n https://{address(2)}:2379\n+https://{address(3)}:2379\n"):
             self.assertIn(words, text)
         self.assertRegex(text, r"Ended: \d{4}-\d\d-\d\d [\d:]+ UTC\n")
         self.assertRegex(text, rf"config\.yaml\n@@ .*\n(.*\n)*-initial-cluster: .*\n\+initial-cluster: .*{address(3)}")
