@@ -156,14 +156,18 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, char **r
 
         last = json_object_get(w->access.asked, host);
         if (!last || now_boot() >= (uint64_t) json_get_integer(last, "until", 0)) {
+                uint64_t until;
+
                 r = fetch_certificate(w, host, &why);
                 if (r == -ECANCELED)
                         return r;
+
+                until = now_boot() + ASK_AGAIN_USEC;
                 if (!w->access.asked)
                         w->access.asked = json_object();
                 if (json_object_set_new(w->access.asked, host,
-                                        json_pack("{sI ss*}", "until", (json_int_t) (now_boot() + ASK_AGAIN_USEC),
-                                                  "error", r < 0 ? error_text(why, r) : NULL)) < 0)
+                                        json_pack("{sI ss*}", "until", (json_int_t) until, "error",
+                                                  r < 0 ? error_text(why, r) : NULL)) < 0)
                         return -ENOMEM;
                 last = json_object_get(w->access.asked, host);
         }
