@@ -117,7 +117,7 @@ class Doctor(DoctorCase):
                 .replace("initial-cluster-state: new", "initial-cluster-state: existing") \
                 .replace("strict-reconfig-check: true", "strict-reconfig-check: false") + "force-new-cluster: true\n"
         with self.config(change):
-            found = self.wrong("config-list", "config-state", "config-strict", "config-force")
+            found = self.wrong("config-list", "config-state", "config-strict", "config-force", "settings-differ")
         self.assertIn("names etcd-9", found["config-list"]["evidence"])
         self.assertTrue(found["config-list"]["fixable"])
         with self.config(lambda text: re.sub(r"(?m)^name:.*", "name: etcd-7", text)):
