@@ -265,6 +265,7 @@ static void test_learner(EtcdClient *root) {
                 CHECK_CALL(etcd_put_and_read(root, first.endpoint, "a", "b", PATIENCE, &why), 0);
         CHECK_CALL(etcd_member_promote(root, first.endpoint, id, PATIENCE, &why), -EAGAIN);
         kill(second.pid, SIGCONT);
+        end = now_boot() + 60 * SEC;
 
         while ((r = etcd_member_promote(root, first.endpoint, id, PATIENCE, NULL)) == -EAGAIN) {
                 CHECK(now_boot() <= end);
@@ -300,6 +301,7 @@ static void test_two_voters(EtcdClient *root) {
         CHECK_CALL(status_of(root, first.endpoint, NULL, &why), 0);
         kill(second.pid, SIGCONT);
         await_ready(root, &first);
+        end = now_boot() + 60 * SEC;
 
         /* Removing waits for a cluster that is healthy for 5 s. */
         while ((r = etcd_member_remove(root, first.endpoint, id, PATIENCE, NULL)) == -EHOSTDOWN || r == -ETIMEDOUT) {
