@@ -20,12 +20,15 @@ typedef struct Entry {
 static bool next_entry(const char *text, Entry *e) {
         size_t at = e->end;
 
-        if (at == 0 && strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
-                at = strlen(BYTE_ORDER_MARK);
-        at += strspn(text + at, SEPARATORS);
-        while (text[at] == '#') {
-                at += strcspn(text + at, "\n");
+        for (;;) {
                 at += strspn(text + at, SEPARATORS);
+                /* Files that were joined have a byte order mark in the middle. */
+                if (strncmp(text + at, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
+                        at += strlen(BYTE_ORDER_MARK);
+                else if (text[at] == '#')
+                        at += strcspn(text + at, "\n");
+                else
+                        break;
         }
         if (text[at] == '\0')
                 return false;
@@ -100,8 +103,11 @@ int endpoints_append(char **text, const char *url, const char *separator) {
                         url += strlen(SCHEME);
                 at = last.end;
                 /* A comment stays with the entry of its line. */
-                if (strchr(separator, '\n') && old[at + strspn(old + at, BLANKS)] == '#')
-                        at += strcspn(old + at, "\r\n");
+                if (strchr(separator, '\n') && old[at + strspn(old + at, BLANKS)] == '#') {
+                        at += strcspn(old + at, "\n");
+                        if (old[at] == '\n' && old[at - 1] == '\r')
+                                at--;
+                }
                 longer = format("%.*s%s%s%s", (int) at, old, separator, url, old + at);
         }
         if (!longer)
