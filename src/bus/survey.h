@@ -7,6 +7,7 @@
  * "peers": [ { "url", "tls": b, "listener": b } ]  →  [ { "url", "error": s|null, "refused": b } ]
  *      With "tls" the member there is asked with this member's peer certificate. Otherwise full-sized packets are sent
  *      over plain TCP; with "listener" a refused connection is tried again, since the listener may be starting.
+ *      TLS is tried as "etcd_user", which the method fills in from User= of etcd's unit; without it as etcd.
  * "listen": { "address", "connections": n }  →  b
  *      Accepts connections on both ports of etcd, until so many have ended or SURVEY_LISTEN_USEC have passed.
  * "clients": { "skip": [ADDRESS], "login": b, "future": { FOLDER: { "endpoints": s, "cacert": s } } }

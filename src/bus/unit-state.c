@@ -16,6 +16,7 @@ void unit_state_done(UnitState *s) {
         free(s->unit_file_state);
         free(s->result);
         free(s->program);
+        free(s->user);
         free(s->status_text);
         strv_free(s->environment);
         *s = (UnitState){};
@@ -74,7 +75,7 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 char **value;
         } strings[] = {
                 { "LoadState", &s->load_state }, { "ActiveState", &s->active_state }, { "SubState", &s->sub_state },
-                { "Result", &s->result },        { "StatusText", &s->status_text },
+                { "Result", &s->result },        { "StatusText", &s->status_text },   { "User", &s->user },
         };
         const char *text;
         const void *bytes;

@@ -20,6 +20,7 @@ typedef struct UnitState {
         uint32_t job;                           /* 0 where none is queued */
         int32_t exec_main_status;
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
+        char *user;         /* of a service: its User=, which is "" for root */
         char *program;      /* of its first ExecStart=; NULL: it has none */
 } UnitState;
 

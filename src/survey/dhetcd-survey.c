@@ -124,7 +124,14 @@ static bool has_peers(const json_t *peers, bool tls) {
         return false;
 }
 
-static int start_peers(Tasks *tasks, const json_t *peers, json_t *answer) {
+/* User= of a unit is a name or a number. */
+static const struct passwd *find_user(const char *user) {
+        if (*user && strspn(user, "0123456789") == strlen(user))
+                return getpwuid((uid_t) strtoul(user, NULL, 10));
+        return getpwnam(user);
+}
+
+static int start_peers(Tasks *tasks, const json_t *peers, const char *user, json_t *answer) {
         const struct passwd *etcd;
         int r;
 
@@ -139,9 +146,9 @@ static int start_peers(Tasks *tasks, const json_t *peers, json_t *answer) {
         if (!has_peers(peers, /* tls= */ true))
                 return 0;
 
-        etcd = getpwnam("etcd");
+        etcd = find_user(user);
         if (!etcd)
-                return add_failure(answer, "the peer ports", -ESRCH, "there is no user etcd");
+                return add_failure(answer, "the peer ports", -ESRCH, "the user that etcd runs as was not found");
 
         return tasks_start(tasks, "the peer ports", (Account){ etcd->pw_uid, etcd->pw_gid }, survey_peers_by_tls,
                            peers);
@@ -169,7 +176,8 @@ static int start_all(Tasks *tasks, const json_t *request, json_t *answer) {
                         return r;
         }
 
-        r = start_peers(tasks, json_object_get(request, "peers"), answer);
+        r = start_peers(tasks, json_object_get(request, "peers"), json_get_string(request, "etcd_user") ?: "etcd",
+                        answer);
         if (r < 0)
                 return r;
 

@@ -6,6 +6,9 @@
 #include "bus/survey.h"
 
 #include "basic/error.h"
+#include "basic/string-util.h"
+#include "bus/names.h"
+#include "bus/unit-state.h"
 #include "host/clients/client-edit.h"
 #include "host/command.h"
 #include "host/method.h"
@@ -33,6 +36,25 @@ static int add_future_files(const Call *c, json_t *request, char **reterr) {
         return json_object_set_new(clients, "future", future) < 0 ? -ENOMEM : 0;
 }
 
+/* The peers are tried as the user that etcd runs as, who may be the only one that can read its key. */
+static int add_etcd_user(const Call *c, json_t *request, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r;
+
+        (void) json_object_del(request, "etcd_user");
+        if (json_array_size(json_object_get(request, "peers")) == 0)
+                return 0;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (!streq(unit.load_state, "loaded") || !unit.user)
+                return 0;
+
+        return json_object_set_new(request, "etcd_user", json_string(*unit.user ? unit.user : "root")) < 0 ? -ENOMEM
+                                                                                                           : 0;
+}
+
 int survey_run(const Call *c, json_t **ret, char **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", NULL };
         _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
@@ -46,6 +68,10 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
                 return fail(reterr, -EINVAL, "the request has neither \"peers\" nor \"clients\"");
 
         r = add_future_files(c, request, reterr);
+        if (r < 0)
+                return r;
+
+        r = add_etcd_user(c, request, reterr);
         if (r < 0)
                 return r;
 
