@@ -204,9 +204,11 @@ class Recover(RecoverCase):
     # Every dhetcdd, again and again, with calls in flight.
     def test_3_daemons_killed(self):
         self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")
+        # Not before the hosts are locked: a call that is cut short four times would rightly refuse the job there.
+        locked = When(self.lab, "lock", "done", lambda: None)
         job = Job(self)
-        self.wait("the job is known", lambda: any(
-            json.loads(text)["state"] == "running" for text in self.job_files("dh1")))
+        locked.join(When.WAIT_SECONDS)
+        locked.done()
         kills, until = 0, time.monotonic() + 12
         while job.is_alive() and time.monotonic() < until:
             for host in ("dh1", "dh2", NEW):
