@@ -44,7 +44,7 @@ class Client:
                 except (OSError, ValueError) as e:
                     errors.append(f"{host.name}: {e}")
                     self.close()
-                    if isinstance(e, ConnectionRefusedError):
+                    if isinstance(e, (ConnectionRefusedError, TimeoutError)):  # another folder would not help
                         break
         self.turn += 1
         raise OSError("no member takes calls: " + "; ".join(dict.fromkeys(errors)))
