@@ -212,15 +212,16 @@ class Drawn(OwnLabCase):
 
     seconds = 150
     FIXED = ("authority", "writes", "root_client")  # other values are refused, or need a setting
+    NOT_FOR_THE_FIRST = ("data_dir", "generator_state")  # with some of their values the first member would not start
 
     def test_add_replace_remove(self):
         seed = int(os.environ.get("DHETCD_SEED") or run.run([str(LAB.parent / "seed")]).stdout)
         draw = random.Random(seed)
         chosen = {name: draw.choice(one[0]) for name, one in switches.SWITCHES.items() if name not in self.FIXED}
         print(f"seed {seed}: {chosen}", flush=True)
-        data_dir = chosen.pop("data_dir")  # with "wrong-owner" the first member would not start
+        for_new_nodes = {name: chosen.pop(name) for name in self.NOT_FOR_THE_FIRST}
         self.up(5, 1, **chosen)
-        self.lab.set_switch(None, data_dir=data_dir)
+        self.lab.set_switch(None, **for_new_nodes)
         old, gone = draw.sample((2, 3, 4), 2)
         left = [f"dh{n}" for n in (1, 2, 3, 4, 5) if n not in (old, gone)]
 
