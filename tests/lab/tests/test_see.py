@@ -319,7 +319,7 @@ class See(LabCase):
             self.shown(f"{verb} {job}", shape, "pretty")
         self.lab.break_script("dh1", "master_install", "hang")
         grown = self.shown(f"grow --no-block {cnf} {node}", "job", "short")["job"]
-        self.wait("the installer runs", lambda: [e for e in self.journal(grown) if e.get("DHETCD_STEP") == "install"])
+        self.wait("the installer hangs", lambda: self.script_hangs("dh1"))
         self.assertEqual(self.shown(f"cancel {grown}", "job", "short"), {"job": grown})
         self.lab.fix("dh1", "master_install")
         self.assertEqual(self.shown(f"watch {grown}", "steps", "short", expect=REFUSED)["state"], "failed")
