@@ -23,7 +23,7 @@ ROTATION = 30  # tests that are drawn beside the core
 
 # Seconds on a fresh machine with two cores and LABS labs at a time. A draw whose estimate exceeds BUDGET is cut short.
 LABS = 4
-BUDGET = 540
+BUDGET = 420
 LAB_SECONDS = 10  # to start a lab
 ROOT_SECONDS = 30  # to unpack a root file system
 COMPILE_SECONDS = 50  # the first build for a suite
