@@ -173,10 +173,12 @@ class Replace(LabCase):
         before = states(self.lab)
         self.lab.cut_power("dh5")
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
+        self.clients_work = False  # the clients of dh2 and dh3 still lack the CA of the previous test
         try:
             said = self.replace(5, 3, "--move-data-aside", expect=REFUSED)
         finally:
             self.lab.fix("dh3", "enable_dh_etcd_systemd")
+        self.lab.check_clients("dh1", "dh4")
         self.assertIn("and no new one added", said)
         self.assertEqual(self.addresses(), {address(1), address(4)})
         self.lab.boot("dh5")
