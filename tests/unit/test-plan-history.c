@@ -56,8 +56,25 @@ static void test_steps_of_1_0_0(void **state) {
         }
 }
 
+/* A step that is taken for another one would report that one's progress. */
+static void test_steps_are_told_apart(void **state) {
+        for (JobKind kind = 0; kind < _JOB_KIND_MAX; kind++) {
+                _cleanup_(step_list_done) StepList l = {};
+                const Plan *plan = plan_of(kind);
+
+                assert_int_equal(plan_expand(plan, 1, &l), 0);
+                assert_int_equal(l.n, plan->n);
+                for (size_t i = 0; i < l.n; i++)
+                        for (size_t k = 0; k < plan->n; k++)
+                                assert_int_equal(step_is(l.steps[i], plan->steps[k]), i == k);
+        }
+}
+
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_steps_of_1_0_0) };
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_steps_of_1_0_0),
+                cmocka_unit_test(test_steps_are_told_apart),
+        };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -32,7 +32,9 @@ typedef struct StepList {
 int plan_expand(const Plan *plan, size_t nodes, StepList *ret) _must_check_;
 void step_list_done(StepList *l);
 
-/* Whether a job's step is that one of the plan. */
+/* Whether a job's step is that one of the plan. Only the steps for a node are copies; others may share a function. */
 static inline bool step_is(const Step *s, const Step *of_plan) {
-        return s->apply == of_plan->apply;
+        if (s->node == 0)
+                return s == of_plan;
+        return of_plan->each_node && s->apply == of_plan->apply;
 }
