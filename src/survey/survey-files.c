@@ -102,15 +102,9 @@ int survey_package(const json_t *input, json_t *answer, char **reterr) {
 static int read_cnf(json_t *list, char **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        _cleanup_free_ char *text = NULL;
-        size_t size;
         int r;
 
-        r = untrusted_path_read(CNF_INSTALLED, CNF_SIZE_MAX, &text, &size, reterr);
-        if (r < 0)
-                return r;
-
-        r = cluster_cnf_parse(text, size, &cnf, reterr);
+        r = cluster_cnf_read(CNF_INSTALLED, &cnf, reterr);
         if (r < 0)
                 return r;
 

@@ -2,10 +2,12 @@
 
 #include "cluster-cnf.h"
 
+#include <assert.h>
 #include <stdarg.h>
 #include <strings.h>
 
 #include "basic/error.h"
+#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 
 #define LINES_MAX 5000U
@@ -494,4 +496,18 @@ int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **re
                 return r;
         *ret = TAKE_PTR(c);
         return 0;
+}
+
+int cluster_cnf_read(const char *path, ClusterCnf **ret, char **reterr) {
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        int r;
+
+        assert(path);
+
+        r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, reterr);
+        if (r < 0)
+                return r;
+
+        return cluster_cnf_parse(text, size, ret, reterr);
 }

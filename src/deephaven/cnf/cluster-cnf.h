@@ -52,6 +52,9 @@ typedef struct ClusterCnf {
 
 /* Parses cluster.cnf. Returns -EINVAL only if it contains NUL or is too large; other problems become findings. */
 int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **reterr) _must_check_;
+
+/* Reads and parses a cluster.cnf that another account may own. */
+int cluster_cnf_read(const char *path, ClusterCnf **ret, char **reterr) _must_check_;
 ClusterCnf *cluster_cnf_free(ClusterCnf *c);
 DEFINE_CLEANUP(ClusterCnf *, cluster_cnf_free)
 

@@ -5,7 +5,6 @@
 #include <assert.h>
 
 #include "basic/files/json-file.h"
-#include "basic/files/untrusted-path.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/view/gather.h"
 
@@ -198,23 +197,11 @@ static int compare_nodes(CnfStatus *s, char *const *members) {
         return 0;
 }
 
-static int read_cnf(const char *path, ClusterCnf **ret) {
-        _cleanup_free_ char *text = NULL;
-        size_t size;
-        int r;
-
-        r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, NULL);
-        if (r < 0)
-                return r;
-
-        return cluster_cnf_parse(text, size, ret, NULL);
-}
-
 char *find_installer_dir(void) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         char *dir = last_installer_dir();
 
-        if (dir || read_cnf(CNF_INSTALLED, &cnf) < 0)
+        if (dir || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return dir;
 
         return copy_or_null(find_local_dir(cnf));
@@ -228,7 +215,7 @@ int cnf_status_read(const Work *w, const char *path, char *const *members, CnfSt
         assert(path);
         assert(ret);
 
-        r = read_cnf(path, &cnf);
+        r = cluster_cnf_read(path, &cnf, NULL);
         if (r < 0)
                 return r;
         r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &s.nodes);

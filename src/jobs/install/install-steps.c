@@ -8,7 +8,6 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
 #include "bus/names.h"
 #include "cnf-status.h"
 #include "left-to-do.h"
@@ -23,19 +22,15 @@
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
         const char *dir = w->request->install.dir;
-        _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *text = NULL;
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, dir);
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_strv_ char **missing = NULL;
-        size_t size;
         int r;
 
         if (!path)
                 return -ENOMEM;
-        r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, reterr);
-        if (r < 0)
-                return r;
-        r = cluster_cnf_parse(text, size, &cnf, reterr);
+        r = cluster_cnf_read(path, &cnf, reterr);
         if (r < 0)
                 return r;
         r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &nodes);
