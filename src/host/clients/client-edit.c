@@ -262,33 +262,43 @@ static int edit_package(const Update *u, const char *own, char **reterr) {
         return package_store(own, p, reterr);
 }
 
-/* A host without a package gets none. A removal or a rescue does not fail for a package that was broken before. */
+/* A removal or a rescue does not fail for a package that was broken before, only for a host that cannot write. */
+static int leave_package(const Call *c, const Update *u, int error, char **reterr) {
+        if (error == -ENOMEM || error == -ENOSPC || error == -EIO)
+                return fail(reterr, error, "%s cannot be rewritten: %s", DH_PACKAGE, strerror(-error));
+        if (!u->check)
+                call_event(c, EVENT_WARNING, LOG_WARNING,
+                           "%s still names the former members: it is not a valid package, or a link to somebody "
+                           "else's file. Copy another host's package over it",
+                           DH_PACKAGE);
+        return 0;
+}
+
+/* A host without a package gets none. */
 static int update_package(const Call *c, const Stage *s, Update *u, char **reterr) {
-        _cleanup_free_ char *own = NULL;
+        _cleanup_free_ char *staged = NULL, *own = NULL;
         int r;
 
-        r = stage_path_below(s, DH_SYSCONFIG_DIR, DH_PACKAGE, &own, NULL);
+        r = stage_path_below(s, DH_SYSCONFIG_DIR, DH_PACKAGE, &staged, NULL);
         if (r == -ENOENT)
                 return 0;
-        if (r >= 0) {
-                free(TAKE_PTR(own));
-                r = stage_path_of_account(s, DH_PACKAGE, &own, NULL);
-        }
-        if (r >= 0 && u->delivered) {
+        if (r < 0)
+                return leave_package(c, u, r, reterr);
+
+        r = stage_path_of_account(s, DH_PACKAGE, &own, NULL);
+        if (r < 0)
+                return leave_package(c, u, r, reterr);
+
+        if (u->delivered) {
                 r = replace_package(c, u, own, reterr);
                 if (r < 0)
                         return fail_prefix(reterr, r, "%s", DH_PACKAGE);
                 return 0;
         }
-        if (r >= 0)
-                r = edit_package(u, own, NULL);
-        if (r == -ENOMEM || r == -ENOSPC || r == -EIO)
-                return fail(reterr, r, "%s cannot be rewritten: %s", DH_PACKAGE, strerror(-r));
-        if (r < 0 && !u->check)
-                call_event(c, EVENT_WARNING, LOG_WARNING,
-                           "%s still names the former members: it is not a valid package, or a link to somebody "
-                           "else's file. Copy another host's package over it",
-                           DH_PACKAGE);
+
+        r = edit_package(u, own, NULL);
+        if (r < 0)
+                return leave_package(c, u, r, reterr);
         return 0;
 }
 

@@ -24,7 +24,8 @@ static uint64_t bytes_of(int64_t fact) {
  * the database. */
 static uint64_t reserve_of(const HostFacts *facts, uint64_t db_size) {
         uint64_t used = bytes_of(facts->data_directory.used_bytes), all = WAL_FILES_KEPT * WAL_FILE;
-        uint64_t wal = used > db_size ? used - db_size : 0, missing = all > wal ? all - wal : 0;
+        uint64_t wal = used > db_size ? used - db_size : 0;
+        uint64_t missing = all > wal ? all - wal : 0;
 
         return larger(missing, WAL_FILES_AHEAD * WAL_FILE) + larger(db_size / 4, 64 * MIB);
 }
