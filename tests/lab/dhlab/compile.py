@@ -12,6 +12,8 @@ from .errors import LabError
 from .run import run
 
 OPTIONS = ["-Dprefix=/usr", "-Dsysconfdir=/etc", "-Dlocalstatedir=/var"]
+if os.environ.get("DHETCD_LAB_OPTIMIZATION"):
+    OPTIONS.append(f"-Doptimization={os.environ['DHETCD_LAB_OPTIMIZATION']}")
 
 
 def staging(suite, options=()):
