@@ -29,6 +29,20 @@ static int open_input(const char *text) {
         return TAKE_FD(fd);
 }
 
+static void add_copies(UnitProperties *p, const Command *c) {
+        if (!c->copies)
+                return;
+
+        STRV_FOREACH (root, c->roots) {
+                _cleanup_free_ char *copy = format("%s%s", c->copies, *root);
+
+                if (!copy)
+                        RET_GATHER(p->error, -ENOMEM);
+                else if (path_exists(*root) > 0 && path_exists(copy) > 0)
+                        unit_property(p, "BindReadOnlyPaths", "a(ssbt)", 1, copy, *root, 0, (uint64_t) 0);
+        }
+}
+
 int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-%s-%d.service", c->name, (int) getpid());
         _cleanup_close_ int output = memfd_create(c->name, MFD_CLOEXEC), input = -EBADF;
@@ -55,6 +69,7 @@ int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **re
         unit_property_command(&p, c->argv, NULL);
         unit_property(&p, "PrivateNetwork", "b", !c->network);
         unit_property_writable(&p, NULL);
+        add_copies(&p, c);
         r = unit_properties_close(&p, &m);
         if (r >= 0)
                 r = unit_run(bus, m, unit, c->timeout + ANSWER_GRACE, NULL, reterr);

@@ -18,6 +18,10 @@ typedef struct Command {
         uint64_t timeout;
         bool network;
         const char *input; /* its standard input; NULL: none */
+        /* Each of `roots` that exists both on the host and below the folder `copies` is replaced by its copy,
+         * read-only. NULL: the command sees the host's own files. */
+        const char *copies;
+        char *const *roots;
 } Command;
 
 /* Runs a command and stores the first size - 1 bytes of its output as a string. */
