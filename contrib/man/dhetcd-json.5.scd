@@ -41,7 +41,9 @@ then there may be none.
 	An object with *node*.
 
 *report*
-	An object with *job*, *lines*, *gaps* and *changes*.
+	An object with *job*, *lines*, *gaps*, *tolerance* and *changes*. *tolerance* is an array of periods with *from_usec*, *until_usec*,
+	*voters* and *tolerance*: how many more voters could have failed, negative without a quorum. It counts the members that the job
+	restarted or found dead, and no other fault.
 
 *config*
 	An array of objects with *section*, *key*, *value* and *source* (null: the default).

@@ -64,10 +64,9 @@ journal names it.
 	leader last and only after it has handed over. Undo: the members' old files, without a restart.
 
 	After a restart etcd waits up to two election timeouts for a leader, and serves nobody meanwhile. The only member of a cluster has no
-	leader to wait for, so from etcd 3.5 on it is told to elect itself at once: _dhetcd-etcd-election.service_ sends it _MsgTimeoutNow_,
+	leader to wait for. With *EarlyElection=yes* in *dhetcd.conf*(5), from etcd 3.5 on, it is told to elect itself at once: _dhetcd-etcd-election.service_ sends it _MsgTimeoutNow_,
 	the message with which a leader hands over, on its own peer port and with its own peer certificate. That is etcd's protocol between
-	members, not its public API. If it fails, the member is merely back later, after its timeout. To do without it, run on the member's host:
-	*systemctl mask dhetcd-etcd-election.service*.
+	members, not its public API. If it fails, the member is merely back later, after its timeout.
 
 *unpack*: "scp", "config_packager.sh etcd unpackage-server N", "unpackage-client"
 	Sends the package to every host, and unpacks it on the new nodes. There _initial-cluster_ lists the members and the new nodes up to this one, with
@@ -89,6 +88,10 @@ journal names it.
 	First comes *the gate*: the same checks, with the running learner. Every host tries its client folders as *finish* will leave them, and
 	every pair of future voters its peer ports and certificates. The new node must have the members' settings and minor version. A finding
 	that the baseline does not have, and that lasts 10 seconds, rolls the job back; so does one that cannot be checked.
+
+	etcd adds no member until every voter has been connected for 5 seconds. Where another node follows, and this promotion makes the
+	number of voters even, the job spends those seconds here, while the node has no vote yet. A client folder logs in once during a job, and
+	again if its _user_ or _password_ changes.
 
 	The promotion of the last node is *the point of no return*: what fails from here on is tried again, not undone. Undo, where the promotion was
 	asked for and did not take effect: the learner is removed at once, so that it cannot take effect later. Undo of an earlier node's: it

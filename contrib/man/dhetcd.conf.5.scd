@@ -80,6 +80,11 @@ the login shell there prints before the connection is made does no harm.
 *RequireOdd=*
 	_yes_ or _no_: as *--require-odd* of *dhetcd*(1). Default: no.
 
+*EarlyElection=*
+	_yes_ or _no_: whether the only member of a cluster is told to elect itself at once when a job restarts it. That shortens the gap in
+	writes by 1 to 2 seconds, and uses etcd's protocol between members, not its public API; see *trust-new-ca* in *dhetcd-steps*(7).
+	*dhetcd plan* says where it applies. Default: no.
+
 *KeepJobs=*, *KeepDays=*
 	The records of jobs that have ended are removed when there are *KeepJobs=* newer ones that ended in the same way (1 to
 	10000), or when they ended more than *KeepDays=* days (1 to 36500) before the newest two: however many jobs are refused or canceled, one that

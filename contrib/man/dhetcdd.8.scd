@@ -38,7 +38,7 @@ each call, in a sandboxed transient unit:
 	Of the *preflight* of a host with dhetcd 1.0. It tries a TCP connection to the etcd ports of other nodes, and sends nothing.
 
 *dhetcd-etcd-election.service*
-	Runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
+	With *EarlyElection=yes*: runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
 	*dhetcd-steps*(7).
 
 On the host where a job was requested it also keeps the queue. A job is done by a

@@ -107,6 +107,8 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 	One job as a JSON object: *job*, *kind* ("add", "rescue", "repair", "install", "grow", "remove", "replace" or "backup"), *nodes*, *options*, *uid*, *user* (its name, where it has one), *queued_usec*, *ended_usec*, *state*, *text*, *cancel*, *revert*, *why_revert*, *recover*, *without*, *position*,
 	*unit*, *reason* (or null), *steps*, *backup* (or null), *cluster_id* (or null) and *hosts*. A step has *step*, *state* ("running", "done", "skipped", "failed", "undoing", "undone"), *started_usec*, *ended_usec*, *undo_usec*, *undone_usec*, *why*, and *hosts*, an object of the hosts whose files it changes with the SHA-256 of what they had before; the backup has *path*, *bytes*, *revision* (of etcd's data; what was written later may be in it, too), *sha256* and *usec*; a host has *address*, *hostname* (or null), *name* (as a member, or null), *before* and *after*: whether it was a member before the job, and is one after it (null: not known yet) (when it was saved).
 	*left* is null, or an array of what is left for the operator, each with *id*, *text* and *command* (or null); see *dhetcd-install*(1).
+	*voters* is null, or an array with an entry for each change that the job saw in the member list: *usec*, *voters*, and how many of them
+	it had found *dead*.
 	*restarts* is null, or an array of the job's restarts of voters, each with *host*, *step*, *from_usec*, *until_usec* (null: it was not seen to
 	rejoin), *voters* (in the member list) and *outage* (whether the quorum needed it).
 	A job of another host has *host*, its address, and of the rest what this host knows. Where a record of the job cannot be read, *unreadable* has the file

@@ -55,6 +55,7 @@ static const Key keys[] = {
         { "job", "WaitTimeoutSec", KEY_SECONDS, offsetof(Config, wait_timeout_usec), "86400", 1, SECONDS_MAX },
         { "job", "MoveDataAside", KEY_BOOLEAN, offsetof(Config, move_data_aside), "no" },
         { "job", "RequireOdd", KEY_BOOLEAN, offsetof(Config, require_odd), "no" },
+        { "job", "EarlyElection", KEY_BOOLEAN, offsetof(Config, early_election), "no" },
         { "job", "KeepJobs", KEY_UNSIGNED, offsetof(Config, keep_jobs), "20", 1, 10000 },
         { "job", "KeepDays", KEY_UNSIGNED, offsetof(Config, keep_days), "90", 1, 36500 },
         { "job", "KeepBackups", KEY_UNSIGNED, offsetof(Config, keep_backups), "7", 1, 10000 },

@@ -66,6 +66,8 @@ static const struct {
         FIELD(TEXT, unit.invocation_id),
         FIELD(TEXT, unit.program),
         FIELD(FLAG, unit.job),
+        FIELD(NUMBER, unit.started_usec),
+        FIELD(NUMBER, unit.ready_usec),
         FIELD(TEXT, proxy.exempt),
         FIELD(LIST, journal),
         FIELD(LIST, open_jobs),

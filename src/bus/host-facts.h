@@ -58,8 +58,9 @@ typedef struct HostFacts {
 
         struct { /* dh-etcd, in systemd's words */
                 const char *load_state, *active_state, *sub_state, *unit_file_state, *invocation_id;
-                const char *program; /* that it starts */
-                bool job;            /* one is queued, or under way */
+                const char *program;              /* that it starts */
+                bool job;                         /* one is queued, or under way */
+                int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
         } unit;
         struct {
                 const char *exempt; /* HTTPS_PROXY is set for dh-etcd, and NO_PROXY is this; NULL: it is not set */

@@ -10,11 +10,13 @@
  *      TLS is tried as "etcd_user", which the method fills in from User= of etcd's unit; without it as etcd.
  * "listen": { "address", "connections": n }  →  b
  *      Accepts connections on both ports of etcd, until so many have ended or SURVEY_LISTEN_USEC have passed.
- * "clients": { "skip": [ADDRESS], "login": b, "future": { FOLDER: { "endpoints": s, "cacert": s } } }
- *      →  [ { "folder", "error": s|null, "logged_in": b, "login_error": s|null,
+ * "clients": { "skip": [ADDRESS], "login": b, "future": { FOLDER: { "endpoints": s, "cacert": s } },
+ *              "logins": { FOLDER: stamp } }
+ *      →  [ { "folder", "error": s|null, "logged_in": b, "login_error": s|null, "stamp": s,
  *             "endpoints": [ { "url", "skipped": b, "error": s|null, "silent": b, "cluster_id", "member_id" } ] } ]
  *      Each client folder is tried as its owner. "future" replaces the content of files; the method fills it in from
  *      "configure", a request of Configure. The IDs are hexadecimal, and missing if etcd does not tell them.
+ *      The stamp changes with the files user and password. A folder whose stamp is in "logins" counts as logged in.
  * "etcd": PATH  →  { "version" } or { "error" }
  * "package": true  →  null where there is none, { "endpoints": [URL] } of its client folders, or { "error" }
  * "cnf": true  →  null where there is none, { "nodes": [ { "host", "addresses": [ADDRESS] } ] } of its etcd nodes, or

@@ -19,6 +19,8 @@ typedef struct UnitState {
         char invocation_id[INVOCATION_ID_SIZE]; /* "" where it never ran */
         uint32_t job;                           /* 0 where none is queued */
         int32_t exec_main_status;
+        uint64_t started_usec,
+                ready_usec; /* CLOCK_REALTIME: of its main process, and when it became active; 0: never */
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
         char *user;         /* of a service: its User=, which is "" for root */
         char *program;      /* of its first ExecStart=; NULL: it has none */

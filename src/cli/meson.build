@@ -2,7 +2,7 @@
 executable('dhetcd',
   'client.c', 'dhetcd.c', 'follow.c', 'job-text.c', 'journal-follow.c', 'live.c', 'offers.c', 'options.c', 'output.c',
   'pager.c', 'password-agent.c', 'table.c', 'v0/v0.c',
-  'report/report-gaps.c', 'report/report-svg.c', 'report/report.c',
+  'report/report-gaps.c', 'report/report-svg.c', 'report/report-tolerance.c', 'report/report.c',
   'verbs/calendar.c', 'verbs/verb-backup.c', 'verbs/verb-cancel.c', 'verbs/verb-cluster.c', 'verbs/verb-cnf.c',
   'verbs/verb-config.c', 'verbs/verb-doctor.c', 'verbs/verb-list.c', 'verbs/verb-plan.c', 'verbs/verb-report.c',
   'verbs/verb-schedule.c', 'verbs/verb-show.c', 'verbs/verb-start.c', 'verbs/verb-trust.c',

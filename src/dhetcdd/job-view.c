@@ -61,11 +61,12 @@ json_t *job_view(const Job *j, const char *jobs_dir) {
         r = job_log_state(j, jobs_dir, &state, &reason, &error);
         plan = read_job_plan(dir);
         (void) (job_check_records(j, jobs_dir, &unreadable) < 0);
-        more = json_pack("{s:s, s:s*, s:s?, s:o, s:O?, s:s?, s:o, s:O?, s:O?}", "unit", unit, "unreadable", unreadable,
-                         "reason", r < 0 ? error_text(error, r) : reason, "steps", job_steps(records), "backup",
-                         txn_noted(records, "backup"), "cluster_id", json_get_string(plan, "cluster_id"), "hosts",
-                         hosts_to_json(j, plan, txn_noted(records, "members")), "left", txn_noted(records, "left"),
-                         "restarts", txn_noted(records, "restarts"));
+        more = json_pack("{s:s, s:s*, s:s?, s:o, s:O?, s:s?, s:o, s:O?, s:O?, s:O?}", "unit", unit, "unreadable",
+                         unreadable, "reason", r < 0 ? error_text(error, r) : reason, "steps", job_steps(records),
+                         "backup", txn_noted(records, "backup"), "cluster_id", json_get_string(plan, "cluster_id"),
+                         "hosts", hosts_to_json(j, plan, txn_noted(records, "members")), "left",
+                         txn_noted(records, "left"), "restarts", txn_noted(records, "restarts"), "voters",
+                         txn_noted(records, "voters"));
         return more && json_object_update(view, more) >= 0 ? TAKE_PTR(view) : NULL;
 }
 

@@ -72,8 +72,8 @@ void etcd_members_drop(EtcdMembers *m, const EtcdMember *one); /* off this list;
 typedef struct EtcdStatus {
         uint64_t cluster_id, member_id, leader; /* leader 0: none known */
         uint64_t raft_term, raft_index, raft_applied_index;
-        uint64_t db_size; /* bytes */
-        int64_t revision; /* of the data it has applied */
+        uint64_t db_size, db_size_in_use; /* bytes */
+        int64_t revision;                 /* of the data it has applied */
         bool learner;
         char version[32];
         char *errors; /* NULL, or alarms and such, joined by "; " */
@@ -112,6 +112,12 @@ int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t
                  char **reterr) _must_check_;
 /* Active alarms as text ("NOSPACE at 8e9e05c52164694d"), joined by "; "; NULL where none. > 0 where there are any. */
 int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, char **reterr) _must_check_;
+/* Clears the alarm NOSPACE of one member. */
+int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout,
+                        char **reterr) _must_check_;
+/* Discards the history before the revision, on all members, and waits until this one has removed it from its database.
+ * Returns 1, or 0 if it was discarded before. */
+int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, char **reterr) _must_check_;
 
 /* A write that the quorum acknowledges: Put of `key`, then a linearizable Range of it, which must give `value` back. */
 int etcd_put_and_read(EtcdClient *c, const char *endpoint, const char *key, const char *value, uint64_t timeout,

@@ -53,7 +53,7 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
         r = etcd_unary(c, q, &pb__status_response__descriptor, &answer, reterr);
         if (r < 0)
                 return r;
-        if (!answer->header || answer->db_size < 0 || !*answer->version ||
+        if (!answer->header || answer->db_size < 0 || answer->db_size_in_use < 0 || !*answer->version ||
             !etcd_text_ok(answer->version, sizeof(s.version) - 1) || strchr(answer->version, ' '))
                 return etcd_malformed(endpoint, q.method, "a status that makes no sense", reterr);
 
@@ -65,6 +65,7 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
                 .raft_index = answer->raft_index,
                 .raft_applied_index = answer->raft_applied_index,
                 .db_size = (uint64_t) answer->db_size,
+                .db_size_in_use = (uint64_t) answer->db_size_in_use,
                 .revision = answer->header->revision,
                 .learner = answer->is_learner,
         };
@@ -191,6 +192,44 @@ int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **re
                 return -ENOMEM;
         *ret = joined;
         return joined ? 1 : 0;
+}
+
+int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout, char **reterr) {
+        Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
+        _cleanup_message_ Pb__AlarmResponse *answer = NULL;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = ETCD_MAINTENANCE "Alarm",
+                .message = &request.base,
+                .deadline = deadline_after(timeout),
+        };
+
+        request.action = PB__ALARM_ACTION__ALARM_DEACTIVATE;
+        request.member_id = member_id;
+        request.alarm = PB__ALARM_TYPE__ALARM_NOSPACE;
+        return etcd_unary(c, q, &pb__alarm_response__descriptor, &answer, reterr);
+}
+
+int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, char **reterr) {
+        Pb__CompactionRequest request = PB__COMPACTION_REQUEST__INIT;
+        _cleanup_message_ Pb__CompactionResponse *answer = NULL;
+        _cleanup_free_ char *why = NULL;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = ETCD_KV "Compact",
+                .message = &request.base,
+                .deadline = deadline_after(timeout),
+        };
+        int r;
+
+        request.revision = revision;
+        request.physical = true;
+        r = etcd_unary(c, q, &pb__compaction_response__descriptor, &answer, &why);
+        if (r >= 0)
+                return 1;
+        if (why && strstr(why, "has been compacted"))
+                return 0;
+        return fail(reterr, r, "%s", error_text(why, r));
 }
 
 static ProtobufCBinaryData binary(const char *s) {

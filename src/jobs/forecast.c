@@ -17,7 +17,7 @@ static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
 }
 
 static bool is_restarted(const Step *s, const StepForecast *f, const Host *h) {
-        return work_concerns(s, f->restarts, h) && !((f->restarts & CHANGES_NEW) && host_leaves(h));
+        return work_concerns(s, f->restarts, h) && !h->spared && !((f->restarts & CHANGES_NEW) && host_leaves(h));
 }
 
 static json_t *restarted_hosts(Work *w, const Step *s, const StepForecast *f) {
@@ -43,8 +43,8 @@ static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
         const Host *old = work_old_member(w);
         size_t alive, voters, restarted = 0;
 
-        if (f->restarts == 0)
-                return 0;
+        if (f->restarts == 0 || f->outage_seconds > 0)
+                return f->outage_seconds;
         if (f->restarts & CHANGES_NEW)
                 voters = alive = work_members_after(w);
         else {
@@ -80,6 +80,8 @@ static json_t *forecast_step(Work *w, size_t i) {
 
         if (w->present && !s->abandon)
                 f = (StepForecast){ .skipped = true, .why = "the nodes are members of the cluster already" };
+        else if (w->needless && i > 0)
+                f = (StepForecast){ .skipped = true, .why = w->needless };
         else if (s->foresee)
                 s->foresee(w, &f);
         return json_pack("{si ss ss ss? so sb sb so sb ss? si si ss? sb}", "index", (int) i + 1, "step", s->name,
@@ -89,6 +91,17 @@ static json_t *forecast_step(Work *w, size_t i) {
                          "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
                          (int) outage_of(w, s, &f), "rollback", s->undoes, "point_of_no_return",
                          (int) s->point_of_no_return);
+}
+
+static void announce_early_election(Work *w, const json_t *steps) {
+        bool restarts = false;
+
+        for (size_t i = 0; i < json_array_size(steps); i++)
+                restarts = restarts || json_array_size(json_object_get(json_array_get(steps, i), "restarts")) > 0;
+        if (restarts && w->config->early_election && work_members(w) == 1)
+                work_event(w, EVENT_WARNING, LOG_NOTICE, NULL,
+                           "EarlyElection=yes: from etcd 3.5 on, the only member is told to elect itself when it is "
+                           "restarted. That uses etcd's protocol between members, not its public API");
 }
 
 json_t *forecast_job(Work *w) {
@@ -104,6 +117,7 @@ json_t *forecast_job(Work *w) {
                 outage +=
                         json_is_true(json_object_get(one, "perhaps")) ? 0 : json_get_integer(one, "outage_seconds", 0);
         }
+        announce_early_election(w, steps);
         return json_pack("{sO sI sI sI}", "steps", steps, "seconds", seconds, "outage_seconds", outage, "members_after",
                          (json_int_t) (w->present ?: work_members_after(w)));
 }

@@ -138,8 +138,12 @@ static void pause_before_retry(void *world, uint64_t usec) {
 
 static char *missing(void *world) {
         Work *w = world;
+        const Plan *plan = plan_of(w->request->kind);
+        char *text = plan->missing ? plan->missing(w) : NULL;
 
         left_to_do_report(w);
+        if (text)
+                return text;
         if (txn_is_back(w->transaction))
                 return replace_missing(w);
         return lost_host_missing(w) ?: verify_failure(w);
@@ -156,6 +160,8 @@ static int may_begin(void *world, const Step *step, char **reterr) {
 
         if (w->present && !step->abandon)
                 return skip_step(reterr, "the nodes are members of the cluster already");
+        if (w->needless)
+                return skip_step(reterr, w->needless);
         r = window_check(world, step->name, reterr);
         return r < 0 ? r : 1;
 }

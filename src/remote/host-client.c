@@ -180,15 +180,20 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
         return 0;
 }
 
-int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
-                char **reterr) {
+int host_change_answer(HostClient *h, const char *method, const char *job, const char *step, json_t *options,
+                       uint64_t timeout, json_t **ret, char **reterr) {
         if (!options || json_object_set_new(options, "job", json_string(job)) < 0 ||
             json_object_set_new(options, "step", json_string(step)) < 0 ||
             json_object_set_new(options, "timeout", json_integer((json_int_t) timeout)) < 0) {
                 json_decref(options);
                 return -ENOMEM;
         }
-        return host_client_call(h, method, options, timeout + PROCESS_GRACE, NULL, reterr);
+        return host_client_call(h, method, options, timeout + PROCESS_GRACE, ret, reterr);
+}
+
+int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
+                char **reterr) {
+        return host_change_answer(h, method, job, step, options, timeout, NULL, reterr);
 }
 
 int host_manage_unit(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,

@@ -148,6 +148,9 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
  *   OwnDataDirectory      the data directory, /var/lib/etcd/dh and all in them become etcd's, though they are in use */
 int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
                 char **reterr) _must_check_;
+/* The same, with the method's answer, which the caller frees. */
+int host_change_answer(HostClient *h, const char *method, const char *job, const char *step, json_t *options,
+                       uint64_t timeout, json_t **ret, char **reterr) _must_check_;
 
 /* ScriptOutput(job, step, script) → lines: what that script (generate, unpackage-server, unpackage-client, enable) has
  * printed. None where it was never begun. */

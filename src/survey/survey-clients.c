@@ -4,6 +4,7 @@
  * and password, once. */
 
 #include <inttypes.h>
+#include <sys/stat.h>
 
 #include "basic/error.h"
 #include "bus/names.h"
@@ -23,6 +24,7 @@ typedef struct Try {
 typedef struct Folder Folder;
 struct Folder {
         const char *name;
+        char *stamp;         /* NULL: a file of the login is missing */
         ClientFolder *files; /* NULL: they cannot be used */
         int error;
         char *why;
@@ -53,6 +55,7 @@ static Folders *folders_free(Folders *folders) {
                 etcd_client_free(folders->items[i].client);
                 client_folder_free(folders->items[i].files);
                 free(folders->items[i].why);
+                free(folders->items[i].stamp);
                 free(folders->items[i].login_why);
         }
         free(folders);
@@ -132,6 +135,19 @@ static int plan_tries(Folders *folders, Folder *folder, const json_t *input, cha
 
 /* ---- logins ---- */
 
+/* Identifies the present versions of the files user and password, and tells nothing of their content. */
+static char *login_stamp(const char *dir) {
+        _cleanup_free_ char *user_path = format("%s/user", dir), *password_path = format("%s/password", dir);
+        struct stat user, password;
+
+        if (!user_path || !password_path || stat(user_path, &user) < 0 || stat(password_path, &password) < 0)
+                return NULL;
+
+        return format("%ju %jd.%ld %ju %jd.%ld", (uintmax_t) user.st_ino, (intmax_t) user.st_ctim.tv_sec,
+                      user.st_ctim.tv_nsec, (uintmax_t) password.st_ino, (intmax_t) password.st_ctim.tv_sec,
+                      password.st_ctim.tv_nsec);
+}
+
 static bool takes_logins(const Try *try) {
         return try->client && try->error == 0 && !try->learner;
 }
@@ -152,7 +168,7 @@ static void try_login(void *item) {
 }
 
 static int plan_login(const Folders *folders, Folder *folder, char **reterr) {
-        if (!folder->files || !folder->files->user)
+        if (!folder->files || !folder->files->user || folder->logged_in)
                 return 0;
 
         for (const Folder *other = folders->items; other < folder; other++)
@@ -196,8 +212,8 @@ static json_t *folder_to_json(const Folder *folder) {
                 if (json_array_append_new(endpoints, one) < 0)
                         return NULL;
         }
-        return json_pack("{ss so sb so sO}", "folder", folder->name, "error", json_error(folder->error, folder->why),
-                         "logged_in", (int) login->logged_in, "login_error",
+        return json_pack("{ss ss* so sb so sO}", "folder", folder->name, "stamp", folder->stamp, "error",
+                         json_error(folder->error, folder->why), "logged_in", (int) login->logged_in, "login_error",
                          json_error(login->login_error, login->login_why), "endpoints", endpoints);
 }
 
@@ -214,10 +230,13 @@ static int read_folders(Folders *folders, const json_t *input, char **reterr) {
                         return -ENOMEM;
 
                 folder->name = name;
+                folder->stamp = login_stamp(dir);
                 folder->error = client_folder_read(dir, json_object_get(future, name), &folder->files, &folder->why);
                 if (folder->error < 0)
                         continue;
 
+                folder->logged_in =
+                        folder->stamp && streq(json_get_string(json_object_get(input, "logins"), name), folder->stamp);
                 r = plan_tries(folders, folder, input, reterr);
                 if (r < 0)
                         return r;

@@ -9,11 +9,12 @@
 
 /* What a step will come to, as far as can be known before it is run. */
 typedef struct StepForecast {
-        bool skipped;      /* there will be nothing to do */
-        unsigned restarts; /* on which hosts the service is restarted, in the bits of Step.changes */
-        bool perhaps;      /* … or not: `why` says when */
-        unsigned seconds;  /* 0: about one */
-        const char *why;   /* a sentence without a full stop, static; NULL: nothing to say */
+        bool skipped;            /* there will be nothing to do */
+        unsigned restarts;       /* on which hosts the service is restarted, in the bits of Step.changes */
+        bool perhaps;            /* … or not: `why` says when */
+        unsigned seconds;        /* 0: about one */
+        unsigned outage_seconds; /* in which the cluster takes no writes; 0: as long as its restarts cause */
+        const char *why;         /* a sentence without a full stop, static; NULL: nothing to say */
 } StepForecast;
 
 typedef struct Step {

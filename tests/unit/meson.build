@@ -37,7 +37,7 @@ else
     'polkit' : [[], bus],
     'queue' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c'], txn],
     'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',
-      '../../src/cli/report/report-svg.c', '../../src/cli/table.c',
+      '../../src/cli/report/report-svg.c', '../../src/cli/report/report-tolerance.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'record-format' : [[], [txn, disk]],
     'rescue-snapshot' : [[], jobs],

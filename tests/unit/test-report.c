@@ -154,6 +154,28 @@ static void test_picture(void **state) {
         assert_int_equal(count(html, "textLength="), 1);
 }
 
+/* Three voters, of which one restarts; then a fourth and a fifth are promoted. */
+static void test_tolerance(void **state) {
+        static const char text[] =
+                "{\"job\": {\"ended_usec\": 9000000, \"steps\": [{\"started_usec\": 1, \"ended_usec\": 9000000}],"
+                "\"restarts\": [{\"from_usec\": 2000000, \"until_usec\": 3000000}], \"voters\": ["
+                "{\"usec\": 1000000, \"voters\": 3}, {\"usec\": 5000000, \"voters\": 4},"
+                "{\"usec\": 5800000, \"voters\": 5}]}}";
+        static const json_int_t expected[][2] = { { 3, 1 }, { 3, 0 }, { 3, 1 }, { 4, 1 }, { 5, 2 } };
+        _cleanup_json_ json_t *data = json_loads(text, 0, NULL), *periods = report_tolerance(data);
+        _cleanup_free_ char *html = NULL;
+
+        assert_int_equal(json_array_size(periods), ELEMENTSOF(expected));
+        for (size_t i = 0; i < ELEMENTSOF(expected); i++) {
+                assert_int_equal(json_get_integer(json_array_get(periods, i), "voters", 0), expected[i][0]);
+                assert_int_equal(json_get_integer(json_array_get(periods, i), "tolerance", -9), expected[i][1]);
+        }
+        assert_int_equal(json_object_set(data, "tolerance", periods), 0);
+        html = report_html(data);
+        assert_non_null(strstr(html, "an even number of voters for 800ms"));
+        assert_non_null(strstr(html, ">2 of 5<"));
+}
+
 static void test_nothing_is_known(void **state) {
         _cleanup_json_ json_t *data = json_object();
         _cleanup_free_ char *html = report_html(data);
@@ -164,8 +186,13 @@ static void test_nothing_is_known(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_escape),  cmocka_unit_test(test_nothing_gets_out), cmocka_unit_test(test_gaps),
-                cmocka_unit_test(test_picture), cmocka_unit_test(test_nothing_is_known), cmocka_unit_test(test_fields),
+                cmocka_unit_test(test_escape),
+                cmocka_unit_test(test_nothing_gets_out),
+                cmocka_unit_test(test_gaps),
+                cmocka_unit_test(test_picture),
+                cmocka_unit_test(test_nothing_is_known),
+                cmocka_unit_test(test_fields),
+                cmocka_unit_test(test_tolerance),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,7 @@
 #define ROW 20.0
 #define LAG_HEIGHT 60.0
 #define TICKS 8U
+#define TOLERANCE_TEXT_WIDTH 40.0
 #define HOSTS_MAX 64U
 
 typedef struct Chart {
@@ -203,6 +204,37 @@ static void draw_gaps(Chart *c, const json_t *gaps) {
         c->y += ROW;
 }
 
+static const char *class_of_tolerance(json_int_t tolerance) {
+        if (tolerance < 0)
+                return "gap";
+        return tolerance == 0 ? "exposed" : "tolerant";
+}
+
+static void draw_tolerance(Chart *c, const json_t *periods) {
+        json_t *period;
+        size_t i;
+
+        if (json_array_size(periods) == 0)
+                return;
+        label(c, "fault tolerance");
+        json_array_foreach ((json_t *) periods, i, period) {
+                json_int_t from = json_get_integer(period, "from_usec", 0),
+                           until = json_get_integer(period, "until_usec", 0),
+                           tolerance = json_get_integer(period, "tolerance", 0),
+                           voters = json_get_integer(period, "voters", 0);
+                char title[96];
+
+                (void) snprintf(title, sizeof(title), "voters: %lld; failures tolerated: %lld", (long long) voters,
+                                (long long) (tolerance > 0 ? tolerance : 0));
+                bar(c, class_of_tolerance(tolerance), from, until, title);
+                if (tolerance >= 0 && x_of(c, until) - x_of(c, from) >= TOLERANCE_TEXT_WIDTH)
+                        fprintf(c->f, "<text class=\"tick\" x=\"%.1f\" y=\"%.1f\">%lld of %lld</text>\n",
+                                (x_of(c, from) + x_of(c, until)) / 2, c->y + ROW - 6, (long long) tolerance,
+                                (long long) voters);
+        }
+        c->y += ROW;
+}
+
 static void draw_axis(const Chart *c, double top) {
         for (unsigned i = 0; i <= TICKS; i++) {
                 uint64_t usec = (uint64_t) (c->until - c->from) * i / TICKS;
@@ -229,6 +261,8 @@ static void write_legend(FILE *f, const char *picture) {
                 { "event", "journal line of a host" },
                 { "restart", "etcd restarts" },
                 { "gap", "no writes" },
+                { "exposed", "tolerates no failure" },
+                { "tolerant", "tolerates a failure or more" },
                 { "lag", "entries that the new node is behind" },
         };
 
@@ -265,6 +299,7 @@ void report_svg(FILE *f, const json_t *data) {
                 draw_step(&c, step);
         STRV_FOREACH (host, hosts)
                 draw_host(&c, json_object_get(data, "job"), lines, *host);
+        draw_tolerance(&c, json_object_get(data, "tolerance"));
         draw_gaps(&c, json_object_get(data, "gaps"));
         draw_lag(&c, lines);
         draw_axis(&c, 24);

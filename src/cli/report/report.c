@@ -30,6 +30,7 @@ static const char head[] =
         "svg text { fill: currentColor } .label, .note { text-anchor: end } .tick { text-anchor: middle }\n"
         ".head { font-weight: bold } .note { opacity: .7 } .grid { stroke: #8884 }\n"
         ".event { fill: #5b8def } .restart { fill: #8a3ffc } .gap { fill: #b3261e }\n"
+        ".exposed { fill: #e0b03088 } .tolerant { fill: #2a9d8f88 }\n"
         ".legend svg { width: 1.4em; height: .9em; margin: 0 .3em 0 1em } .legend span { white-space: nowrap }\n"
         ".lag { fill: none; stroke: #2160b0; stroke-width: 1.5 }\n"
         ".p0, .p1, .p2, .p3 { color: #c5352c } .p4 { color: #b26a00 } .p5 { font-weight: bold } .p7 { opacity: .6 }\n"
@@ -215,6 +216,22 @@ static void write_gaps(FILE *f, const json_t *gaps) {
                 fputs("<p>No member was restarted that the quorum needed: no gap in writes is known.</p>\n", f);
 }
 
+static void write_even_time(FILE *f, const json_t *periods) {
+        json_int_t sum = 0;
+        json_t *period;
+        char span[32];
+        size_t i;
+
+        json_array_foreach ((json_t *) periods, i, period)
+                if (json_get_integer(period, "voters", 0) % 2 == 0)
+                        sum += json_get_integer(period, "until_usec", 0) - json_get_integer(period, "from_usec", 0);
+        if (sum <= 0)
+                return;
+
+        span_to_string((uint64_t) sum, span);
+        fprintf(f, "<p>During the job the cluster had an even number of voters for %s.</p>\n", span);
+}
+
 char *report_html(const json_t *data) {
         const json_t *job = json_object_get(data, "job");
         char *text = NULL;
@@ -230,6 +247,7 @@ char *report_html(const json_t *data) {
         write_job_section(f, job);
         report_svg(f, data);
         write_gaps(f, json_object_get(data, "gaps"));
+        write_even_time(f, json_object_get(data, "tolerance"));
         write_steps(f, job);
         write_changes_section(f, job, json_object_get(data, "changes"));
         write_lines(f, job, json_object_get(data, "lines"));

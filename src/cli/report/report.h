@@ -8,7 +8,7 @@
 #include "basic/json-util.h"
 
 /* `data`: {"job": what GetJob returns, "lines": [{"usec", "priority", "message", …}], "gaps": of report_gaps(),
- * "changes": what GetChanges returns; none where that is not allowed}. All text of it is escaped. NULL on OOM. */
+ * "tolerance": of report_tolerance(), "changes": what GetChanges returns; none where that is not allowed}. All text of it is escaped. NULL on OOM. */
 char *report_html(const json_t *data);
 
 /* report-gaps.c: when the cluster took no writes, where that is known: an array of {"host": the one that was restarted,
@@ -16,6 +16,10 @@ char *report_html(const json_t *data);
 json_t *report_gaps(const json_t *data);
 /* When the restart of a host that begins with this line was over; 0 where that is not known. */
 json_int_t report_restarted_at(const json_t *lines, size_t from, const char *host);
+
+/* report-tolerance.c: an array of {"from_usec", "until_usec", "voters", "tolerance": how many more voters could have
+ * failed; negative without a quorum}. It is empty if the job has recorded no member list. NULL on OOM. */
+json_t *report_tolerance(const json_t *data);
 
 /* report-svg.c: the timeline; nothing where no step was begun. */
 void report_svg(FILE *f, const json_t *data);

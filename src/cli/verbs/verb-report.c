@@ -61,7 +61,8 @@ int verb_report(int argc, char **argv) {
                 fprintf(stderr, "dhetcd: The journal cannot be read (%s); the report is without it\n", strerror(-r));
         changes = client_get_changes(bus, job);
         data = json_pack("{sO sO sO*}", "job", job, "lines", lines, "changes", changes);
-        if (!data || json_object_set_new(data, "gaps", report_gaps(data)) < 0)
+        if (!data || json_object_set_new(data, "gaps", report_gaps(data)) < 0 ||
+            json_object_set_new(data, "tolerance", report_tolerance(data)) < 0)
                 return client_fail(-ENOMEM);
         if (args.json != JSON_OFF)
                 return print_json(data);

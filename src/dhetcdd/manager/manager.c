@@ -60,6 +60,16 @@ static const char *success_text(const Manager *m, const Job *j) {
         return "already in the etcd cluster; nothing was changed";
 }
 
+/* A job whose result varies puts it into its log, as the note "summary". Caller frees. */
+static char *success_summary(const Manager *m, const Job *j) {
+        _cleanup_free_ char *dir = job_dir(j, m->jobs_dir);
+        _cleanup_json_ json_t *records = NULL;
+
+        if (!dir || txn_log_read(dir, &records, NULL, NULL) < 0)
+                return NULL;
+        return copy_or_null(json_string_value(txn_noted(records, "summary")));
+}
+
 static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason) {
         _cleanup_free_ char *nodes = strv_join(j->nodes, ", "), *text = NULL;
 
@@ -67,7 +77,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
                 return revert_ended(m, j, state, reason);
         switch (state) {
         case TXN_SUCCEEDED:
-                text = format("%s: %s", nodes ?: "nodes", success_text(m, j));
+                text = success_summary(m, j) ?: format("%s: %s", nodes ?: "nodes", success_text(m, j));
                 manager_end_rescued(m, j);
                 if (job_traits(j->kind)->adds)
                         manager_end_schedules(m, j->nodes);

@@ -434,6 +434,8 @@ static void add_unit(json_t *facts, const UnitState *u) {
         FACT(facts, unit.invocation_id, json_string(u->invocation_id));
         FACT(facts, unit.program, string_or_null(u->program));
         FACT(facts, unit.job, json_boolean(u->job != 0));
+        FACT(facts, unit.started_usec, json_integer((json_int_t) u->started_usec));
+        FACT(facts, unit.ready_usec, json_integer((json_int_t) u->ready_usec));
 }
 
 int describe_run(const Call *c, json_t **ret, char **reterr) {

@@ -116,7 +116,7 @@ static int add_learner_prove(void *world, char **reterr) {
 }
 
 static void add_learner_foresee(void *world, StepForecast *f) {
-        f->seconds = 3;
+        f->seconds = 2;
         f->why = "a learner has no vote: the quorum stays as it is. etcd waits 5 s after any member's restart";
 }
 

@@ -25,7 +25,7 @@ static int try_gate(Work *w, void *userdata, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_gather_survey(w, SURVEY_FUTURE_FILES, &v);
+        r = view_gather_survey(w, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES | SURVEY_KNOWN_LOGINS, &v);
         if (r < 0)
                 return r;
 

@@ -9,6 +9,7 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/steps/steps.h"
 #include "learner.h"
+#include "promote-wait.h"
 
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
 
@@ -43,6 +44,10 @@ static int promote_check(void *world, char **reterr) {
         int r;
 
         r = gate_pass(world, reterr);
+        if (r < 0)
+                return r;
+
+        r = promote_wait(world, reterr);
         if (r < 0)
                 return r;
 
@@ -107,6 +112,10 @@ static int promote_prove(void *world, char **reterr) {
 }
 
 static void promote_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        if (w->request->nodes[1]) /* the nodes of such a job wait for etcd in turns */
+                f->seconds = 3;
         f->why =
                 "with the last node's vote the point of no return: from there on what fails is tried again, not undone";
 }

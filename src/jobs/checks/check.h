@@ -13,6 +13,8 @@ typedef enum Moment {
         MOMENT_REMOVAL,   /* before a member is removed */
         MOMENT_SHRUNK,    /* after a removal or a rescue */
         MOMENT_BACKUP,
+        MOMENT_MAINTENANCE, /* before a defragmentation or a renewal */
+        MOMENT_MAINTAINED,  /* after one, and after each member of a renewal */
         MOMENT_DOCTOR,
         _MOMENT_MAX,
 } Moment;

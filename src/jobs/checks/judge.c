@@ -16,7 +16,7 @@ void view_set_job(View *v, const Work *w) {
 }
 
 static bool sets_baseline(Moment moment) {
-        return moment == MOMENT_PREFLIGHT || moment == MOMENT_REMOVAL;
+        return moment == MOMENT_PREFLIGHT || moment == MOMENT_REMOVAL || moment == MOMENT_MAINTENANCE;
 }
 
 static int collect_refusals(const Findings *findings, Moment moment, char **reterr) {

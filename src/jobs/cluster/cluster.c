@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
+#include "voter-history.h"
 
 /* etcd gives a request up after five seconds and two election timeouts. The sixth second is a margin. */
 #define LATE_REQUEST (6 * USEC_PER_SEC)
@@ -93,6 +94,7 @@ static int members_of(Work *w, const Host *voter, EtcdMembers **ret, char **rete
         if (r < 0)
                 return r;
 
+        voter_history_note(w, members);
         *ret = TAKE_PTR(members);
         FOREACH_HOST (h, w, HOSTS_NEW) {
                 const EtcdMember *m = h->member_id != 0 ? etcd_members_find_id(*ret, h->member_id) : NULL;

@@ -79,12 +79,12 @@ static int note_restart(Work *w, const char *step, const Voters *v, bool ended, 
         return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
 }
 
-/* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if this is the only member and can be told to elect
- * itself. NULL otherwise, and where that cannot be found out: the restart is then merely slower. Caller frees. */
+/* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if EarlyElection= is on, and this is the only member
+ * and can be told to elect itself. NULL otherwise, and where that cannot be found out: the restart is then merely slower. Caller frees. */
 static json_t *ids_if_alone(Work *w, const Host *h, const Voters *voters) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 
-        if (voters->members > 1)
+        if (!w->config->early_election || voters->members > 1)
                 return NULL;
         if (etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL) < 0 ||
             strverscmp(status.version, EARLY_ELECTION_SINCE) < 0)

@@ -16,6 +16,7 @@ typedef struct Plan {
         const Step *const *steps;
         unsigned n;
         int (*undo_commit)(struct Work *w, char **reterr); /* as TxnOps has it; NULL: nothing to undo */
+        char *(*missing)(struct Work *w); /* as TxnOps has it, beside what holds for every job; may be NULL */
 } Plan;
 
 #define X(NAME, name) extern const Plan plan_##name;

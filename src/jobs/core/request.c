@@ -58,6 +58,8 @@ static int parse_options(Request *request, const json_t *options, const Config *
         request->restart_always = streq(json_get_string(options, "restart") ?: config->restart, "always");
         request->move_data_aside = config->move_data_aside || is_set(options, "move-data-aside");
         request->force = is_set(options, "force");
+        request->compact = is_set(options, "compact");
+        request->resumes = is_set(options, "continue");
         request->require_odd = config->require_odd || is_set(options, "require-odd");
         request->wait_timeout =
                 (uint64_t) json_get_integer(options, "wait-timeout", (json_int_t) config->wait_timeout_usec);

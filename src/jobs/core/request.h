@@ -15,6 +15,8 @@ typedef struct Request {
         char **nodes; /* in the order in which they are added */
         char *old;    /* the address of the member that the job takes out; NULL: none */
         bool wait, restart_always, move_data_aside, require_odd, force;
+        bool compact;          /* a defragmentation discards the history first */
+        bool resumes;          /* a renewal goes on after its first phase */
         uint64_t wait_timeout; /* for the hosts' locks; microseconds */
         uint64_t deadline;     /* CLOCK_REALTIME: what is not promoted by then is rolled back; 0: none */
         struct {

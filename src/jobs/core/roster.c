@@ -17,6 +17,7 @@ static void host_done(Host *h) {
         host_facts_done(&h->facts);
         free(h->hostname);
         json_decref(h->changes);
+        json_decref(h->logins);
         json_decref(h->relayed);
 }
 

@@ -44,10 +44,12 @@ typedef struct Host {
         HostReach reach;
         HostHold hold;
         bool diverged;                /* its member's data differs from that of the majority */
+        bool spared;                  /* the job restarts members, but not this one */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */
         char *hostname;               /* as it said when the plan was made; or NULL */
         json_t *changes;              /* of its files, once the job is done; owned */
+        json_t *logins;  /* { FOLDER: stamp } of its client folders that have logged in (bus/survey.h); owned */
         json_t *relayed; /* the units of scripts there whose output this host's journal has; NULL: not known; owned */
         HostClient *client; /* owned */
 } Host;

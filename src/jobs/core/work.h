@@ -50,6 +50,7 @@ struct Work {
 
         /* What the preflight and the backup have found. */
         size_t present;          /* members of the cluster, where all of the nodes vote already; else 0 */
+        const char *needless;    /* why no further step has anything to do, static; or NULL */
         json_t *shared_settings; /* a member's answer to Settings, with secrets, during "unpack"; owned */
         uint64_t db_size;        /* bytes of the largest member's database */
         uint64_t copy_rate;      /* how fast they were read, bytes a second; 0: not known yet */

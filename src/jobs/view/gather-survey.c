@@ -80,7 +80,7 @@ static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
 static json_t *listener_request(const Survey *s, const ViewHost *node) {
         int connections = 1; /* to the client port */
 
-        if (!listens(s->view, node))
+        if (!(s->flags & SURVEY_NEW_NODES) || !listens(s->view, node))
                 return NULL;
 
         FOREACH_VIEW_HOST (h, s->view)
@@ -89,7 +89,7 @@ static json_t *listener_request(const Survey *s, const ViewHost *node) {
 }
 
 /* Clients do not try endpoints that are known not to answer: other checks report those members. */
-static json_t *clients_request(const View *v) {
+static json_t *clients_request(const View *v, json_t *logins) {
         _cleanup_json_ json_t *skip = json_array();
 
         FOREACH_VIEW_MEMBER (m, v)
@@ -99,7 +99,7 @@ static json_t *clients_request(const View *v) {
                 if (has_not_started(v, h) && json_array_append_new(skip, json_string(h->address)) < 0)
                         return NULL;
 
-        return json_pack("{sO sb}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM);
+        return json_pack("{sO sb sO*}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM, "logins", logins);
 }
 
 /* A new node has no unit yet. The vendor's script will make it the same one as on the members. */
@@ -115,7 +115,8 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
 
 static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost *host, json_t **ret) {
         _cleanup_json_ json_t *peers = json_array(), *configure = NULL;
-        bool vendor_files = s->flags & SURVEY_VENDOR_FILES, new_node = has_not_started(s->view, host);
+        bool vendor_files = s->flags & SURVEY_VENDOR_FILES,
+             new_node = (s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host);
         int r;
 
         r = list_peers(s, host, peers);
@@ -128,11 +129,25 @@ static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost 
                         return r;
         }
 
-        *ret = json_pack("{sO so so* ss* sO* ss* sb sb}", "peers", peers, "clients", clients_request(s->view), "listen",
+        *ret = json_pack("{sO so so* ss* sO* ss* sb sb}", "peers", peers, "clients",
+                         clients_request(s->view, s->flags & SURVEY_KNOWN_LOGINS ? h->logins : NULL), "listen",
                          listener_request(s, host), "etcd", new_node ? etcd_program(s->view, host) : NULL, "configure",
                          configure, "job", configure ? w->job : NULL, "package", (int) vendor_files, "cnf",
                          (int) vendor_files);
         return *ret ? 0 : -ENOMEM;
+}
+
+/* Each login costs a member a bcrypt hash, which is most of a survey's time. */
+static void remember_logins(Host *h, const json_t *answer) {
+        json_t *client;
+        size_t i;
+
+        json_decref(h->logins);
+        h->logins = json_object();
+        json_array_foreach (json_object_get(answer, "clients"), i, client)
+                if (json_is_true(json_object_get(client, "logged_in")) && json_get_string(client, "stamp"))
+                        (void) json_object_set(h->logins, json_get_string(client, "folder"),
+                                               json_object_get(client, "stamp"));
 }
 
 static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
@@ -143,7 +158,7 @@ static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
 
         if (!host || !host->facts.answer)
                 return 0;
-        if (has_not_started(s->view, host) && !(s->flags & SURVEY_NEW_NODES))
+        if (has_not_started(s->view, host) && !(s->flags & (SURVEY_NEW_NODES | SURVEY_WAITING_NODES)))
                 return 0;
 
         r = make_request(w, s, h, host, &request);
@@ -159,6 +174,7 @@ static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
                 return host->survey.error ? 0 : -ENOMEM;
         }
 
+        remember_logins(h, answer);
         return view_survey_read(answer, &host->survey);
 }
 

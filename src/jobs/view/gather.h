@@ -58,9 +58,12 @@ int view_gather_installation(Work *w, View *v, char **reterr) _must_check_;
 /* ---- gather-survey.c ---- */
 
 typedef enum SurveyFlags {
-        SURVEY_NEW_NODES = 1 << 0,    /* also nodes whose etcd has not started: a listener stands in for it */
-        SURVEY_FUTURE_FILES = 1 << 1, /* the client folders as the step "finish" will leave them */
-        SURVEY_VENDOR_FILES = 1 << 2, /* the package and cluster.cnf */
+        SURVEY_NEW_NODES = 1 << 0,     /* also nodes whose etcd has not started: a listener stands in for it */
+        SURVEY_FUTURE_FILES = 1 << 1,  /* the client folders as the step "finish" will leave them */
+        SURVEY_VENDOR_FILES = 1 << 2,  /* the package and cluster.cnf */
+        SURVEY_WAITING_NODES = 1 << 3, /* also the client folders of nodes whose etcd has not started */
+        SURVEY_KNOWN_LOGINS =
+                1 << 4, /* a folder that has logged in before does so again only if its files have changed */
 } SurveyFlags;
 
 /* Has all hosts of the view that answered try their client folders and their peers, at once. Replaces an earlier

@@ -1,16 +1,21 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The only member of a cluster is restarted for a new CA, and told to elect itself at once. Nothing depends on that."""
+"""The only member of a cluster is restarted for a new CA, and with EarlyElection=yes told to elect itself at once. Nothing depends
+on that."""
 
 import json
 import unittest
 
-from support import ROLLED_BACK, RealHostCase, When, address, members, states
+from support import CONF, ROLLED_BACK, RealHostCase, When, address, members, states
 
 UNIT = "dhetcd-etcd-election.service"
 KEY = "/etc/etcd/dh/latest/ssl/peer.key"
 
 
 class Election(RealHostCase):
+    def setUp(self):
+        super().setUp()
+        self.lab.write("dh1", CONF, "[job]\nEarlyElection=yes\n")
+
     def grow(self):
         """Returns the job's lines in the journal."""
         self.add(address(2))
@@ -19,7 +24,15 @@ class Election(RealHostCase):
         self.check_writes()
         return "\n".join(line["MESSAGE"] for line in self.journal(self.newest_job()["job"]))
 
+    def test_0_off_by_default(self):
+        self.lab.write("dh1", CONF, "")
+        self.assertNotIn("EarlyElection", self.dhetcd("plan", address(2)).stdout)
+        self.grow()
+        self.assertEqual(self.lab.exec("dh1", ["journalctl", "-q", "-u", UNIT]).stdout, "")
+        self.assertFalse(self.elected_early())
+
     def test_1_only_member(self):
+        self.assertIn("EarlyElection=yes", self.dhetcd("plan", address(2)).stdout)
         self.lengthen_elections()
         self.assertNotIn("election timeout", self.grow())
         self.assertTrue(self.elected_early())
@@ -68,6 +81,7 @@ class ElectionOfTwo(RealHostCase):
     lab_options = {"hosts": 3, "members": 2}
 
     def test_nobody_is_told(self):
+        self.lab.write("dh1", CONF, "[job]\nEarlyElection=yes\n")
         self.add(address(3))
         for host in ("dh1", "dh2"):
             self.assertEqual(self.lab.exec(host, ["journalctl", "-q", "-u", UNIT]).stdout, "")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The last moment before the point of no return: etcd itself would promote a learner that is dead."""
 
+import json
 import unittest
 
 from support import ROLLED_BACK, LabCase, address, members, states
@@ -30,6 +31,30 @@ class DeadLearner(LabCase):
         for suffix in ("", ".hit"):
             self.lab.host("dh1").path(FAILPOINTS + suffix).unlink(missing_ok=True)
         self.assert_unchanged(before, list_before)
+
+
+class TimeAtRisk(LabCase):
+    """From 1 to 3 members, etcd's five seconds pass while the first node has no vote."""
+
+    seconds = 40
+    lab_options = {"hosts": 3, "members": 1}
+
+    def test_wait_as_learner(self):
+        self.add(address(2), address(3))
+        self.assert_voters(3)
+        job = self.newest_job()["job"]
+        self.assertEqual([e["MESSAGE"] for e in self.journal(job) if "etcd adds no member" in e["MESSAGE"]], [],
+                         "the second node was added at the first try")
+
+        periods = json.loads(self.dhetcd("--json=short", "report", job).stdout)["tolerance"]
+        self.assertEqual([(p["voters"], p["tolerance"]) for p in periods],
+                         [(1, 0), (1, -1), (1, 0), (2, 0), (3, 1)], "one restart, for the new CA")
+        started = int(self.lab.exec("dh2", ["systemctl", "show", "--value", "--timestamp=unix", "-p", "ExecMainStartTimestamp",
+                                            "dh-etcd"]).stdout.strip("@\n"))
+        self.assertGreaterEqual(periods[3]["from_usec"] / 1e6 - started, 5)
+        page = self.dhetcd("report", job).stdout
+        self.assertIn("fault tolerance", page)
+        self.assertIn("an even number of voters for", page)
 
 
 if __name__ == "__main__":

@@ -33,6 +33,7 @@ class System:
         prepare_operators(self.lab)
         early = not self.lab_options["etcd_version"].startswith("3.4.")
         if early:
+            self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/60-election.conf", "[job]\nEarlyElection=yes\n")
             self.lengthen_elections()
         self.assertIn("authentication", self.as_user("stranger", "dhetcd", "add", address(2)).stderr)
         with self.lab.writer() as writer:
