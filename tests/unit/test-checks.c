@@ -493,6 +493,22 @@ static const struct {
         { MOMENT_GATE, NULL, {} },
         { MOMENT_REMOVAL, NULL, { { "leaving", "162" } } },
         { MOMENT_BACKUP, NULL, {} },
+        { MOMENT_RESCUE, "the cluster has its quorum: 2 of 2 members answer", {} },
+        { MOMENT_RESCUE, "it comes back by itself", { { "list", "'one member'" } } },
+        { MOMENT_RESCUE,
+          NULL,
+          { { "list", "'one member'" },
+            { M "health", "'no answer'" },
+            { "hosts.1.facts", "null" },
+            { "hosts.0.facts.unit.load_state", "'loaded'" } } },
+        { MOMENT_RESCUE, "this member is a learner", { { "members.0.learner", "true" } } },
+        { MOMENT_RESCUE,
+          "has wal-dir: /wal",
+          { { "hosts.0.facts.config.wal_dir", "'/wal'" }, { "hosts.0.facts.unit.load_state", "'loaded'" } } },
+        { MOMENT_RESCUE, "has 0 MiB free", { { "hosts.0.facts.data_directory.free_bytes", "1000" } } },
+        { MOMENT_RESCUE,
+          "dhetcd rescue 0badcafe",
+          { { "hosts.0.facts.lock", "{'job':'0badcafe'}" }, { "hosts.0.facts.unit.load_state", "'loaded'" } } },
         { MOMENT_PREFLIGHT, "the file system of /var/lib/etcd/dh, see", { { NEW "data_parent_free_bytes", "1000" } } },
         { MOMENT_PREFLIGHT,
           "the file system of /var/lib/etcd/dh/c12345678, see",
@@ -718,13 +734,43 @@ static void test_fault_tolerance(void **state) {
         }
 }
 
+/* A node that a stuck job was adding may be a learner, whatever its metrics say. */
+static void test_quorum_without_list(void **state) {
+        static const char *const peers[] = { "https://10.0.0.1:2380", "https://10.0.0.2:2380",
+                                             "https://10.0.0.3:2380" };
+        _cleanup_(view_done) View v = {};
+        ViewMember *m;
+
+        assert_false(view_quorum_is_lost(&v));
+        for (size_t i = 0; i < ELEMENTSOF(peers); i++)
+                assert_int_equal(view_assume_member(&v, NULL, peers[i], NULL, &m), 0);
+        assert_string_equal(m->endpoint, "https://10.0.0.3:2379");
+
+        v.cluster.members[0].sign = SIGN_NO_LEADER;
+        v.cluster.members[1].silent = true;
+        assert_false(view_quorum_is_lost(&v));
+
+        m->vote_unknown = true;
+        m->sign = SIGN_LEADER;
+        assert_true(view_quorum_is_lost(&v));
+
+        v.cluster.members[0].sign = SIGN_LEADER;
+        assert_false(view_quorum_is_lost(&v));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_healthy),   cmocka_unit_test(test_doctor),
-                cmocka_unit_test(test_jobs),      cmocka_unit_test(test_baseline),
-                cmocka_unit_test(test_every_row), cmocka_unit_test(test_ended_job),
-                cmocka_unit_test(test_long_line), cmocka_unit_test(test_plain),
-                cmocka_unit_test(test_untrusted), cmocka_unit_test(test_fault_tolerance),
+                cmocka_unit_test(test_healthy),
+                cmocka_unit_test(test_doctor),
+                cmocka_unit_test(test_jobs),
+                cmocka_unit_test(test_baseline),
+                cmocka_unit_test(test_every_row),
+                cmocka_unit_test(test_ended_job),
+                cmocka_unit_test(test_long_line),
+                cmocka_unit_test(test_plain),
+                cmocka_unit_test(test_untrusted),
+                cmocka_unit_test(test_fault_tolerance),
+                cmocka_unit_test(test_quorum_without_list),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -68,7 +68,7 @@ static void print_cluster_summary(const json_t *cluster) {
                      "check the endpoints of the root client.");
         else if (!streq(json_get_string(cluster, "list"), "quorum"))
                 puts("a majority answers, but does not agree on a leader, or refuses this host. Check again in a few "
-                     "seconds, then run \"etcdctl.sh endpoint status --cluster\".");
+                     "seconds, then run \"dhetcd doctor\".");
         else if (tolerance <= 0)
                 puts("it tolerates no failure.");
         else
@@ -81,9 +81,10 @@ static void print_cluster_summary(const json_t *cluster) {
                 puts(".");
         }
         if (!streq(json_get_string(cluster, "list"), "quorum"))
-                printf("The member list is %s.\n", streq(json_get_string(cluster, "list"), "none")
-                                                           ? "not known: these are the root client's endpoints"
-                                                           : "what one member alone knows");
+                printf("The member list is %s.\n",
+                       streq(json_get_string(cluster, "list"), "none")
+                               ? "not known: these are the members that this host's files name"
+                               : "what one member alone knows");
 }
 
 bool cluster_is_healthy(const json_t *cluster) {

@@ -16,6 +16,8 @@ typedef enum Moment {
         MOMENT_MAINTENANCE, /* before a defragmentation or a renewal */
         MOMENT_MAINTAINED,  /* after one, and after each member of a renewal */
         MOMENT_DOCTOR,
+        MOMENT_RESCUE,  /* before a member goes on alone */
+        MOMENT_RESTORE, /* before all members get the data of a backup */
         _MOMENT_MAX,
 } Moment;
 

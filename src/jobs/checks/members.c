@@ -17,9 +17,7 @@ void check_cluster_silent(Examiner *e) {
 
         f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member gives the member list");
         if (view_quorum_is_lost(e->view))
-                finding_command(f, NULL,
-                                "dhetcd cluster # start those that do not answer; where they are lost for good: dhetcd "
-                                "rescue");
+                finding_command(f, NULL, "dhetcd rescue # shows a plan only; first try to start the silent members");
         else
                 finding_command(f, NULL, "dhetcd cluster # shows what each member answers");
 }
@@ -175,25 +173,35 @@ static bool is_nowhere(const HostFacts *facts) {
         return facts && !has_data(facts) && !unit_is_running(facts);
 }
 
+/* etcd changes its members only with a quorum. */
+static void advise_member_remove(const Examiner *e, Finding *f, const ViewMember *m) {
+        if (e->view->cluster.source == LIST_OF_QUORUM)
+                finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id);
+        else
+                finding_command(f, NULL, "dhetcd cluster # no member can be removed without a quorum");
+}
+
 void check_dead_learner(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         bool never = member_never_started(m);
         Finding *f;
 
-        if (!m->learner || member_answers(m))
+        if (!m->learner || member_answers(m) || member_runs_without_status(m))
                 return;
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " is a learner that %s%s", m->id,
                         never ? "has never started" : "does not answer",
                         has_data(facts) ? "; its data directory is in use" : "");
-        finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id);
-        if (never && !has_data(facts) && !unit_is_running(facts) && !a_job_may_be_at_work(e->view))
+        advise_member_remove(e, f, m);
+        if (e->view->cluster.source == LIST_OF_QUORUM && never && !has_data(facts) && !unit_is_running(facts) &&
+            !a_job_may_be_at_work(e->view))
                 finding_fix(f, json_pack("{so}", "member", json_sprintf("%" PRIx64, m->id)));
 }
 
 void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         Finding *f;
 
-        if (!m->learner || !member_answers(m) || a_job_may_be_at_work(e->view))
+        if (!m->learner || !member_answers(m) || a_job_may_be_at_work(e->view) ||
+            e->view->cluster.source != LIST_OF_QUORUM)
                 return;
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is at work", m->id);
@@ -233,7 +241,7 @@ void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *fact
                 return;
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " %s", m->id, what);
-        finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id);
+        advise_member_remove(e, f, m);
         set_unhealthy_message(f, m);
 }
 
@@ -241,7 +249,8 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         const char *state = facts ? facts->unit.active_state : NULL;
         Finding *f;
 
-        if (m->learner || member_answers(m) || member_never_started(m) || is_nowhere(facts))
+        if (m->learner || member_answers(m) || member_runs_without_status(m) || member_never_started(m) ||
+            is_nowhere(facts))
                 return;
 
         if (state)
@@ -252,7 +261,9 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                                 DH_ETCD_UNIT);
         set_unhealthy_message(f, m);
 
-        if (!facts)
+        if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
+                finding_command(f, m->address, "systemctl start %s # after a boot, if that host is off", DH_ETCD_UNIT);
+        else if (!facts)
                 finding_command(f, NULL, "dhetcd remove %s # where that host never comes back", m->address);
         else if (!unit_is_running(facts))
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);

@@ -47,6 +47,10 @@ HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_unit_m
         check_port_in_use;
 MemberCheck check_learner_state, check_learner_data;
 
+/* survivor.c */
+ClusterCheck check_quorum_is_lost;
+HostCheck check_survivor, check_survivor_votes, check_room_beside_data;
+
 /* vendor-files.c */
 HostCheck check_package, check_cnf, check_vendor_files_unknown;
 

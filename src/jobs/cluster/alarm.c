@@ -8,6 +8,13 @@
 #include "cluster.h"
 
 static char *explain_alarm(const char *type, const char *on, int64_t revision) {
+        /* etcd 3.5 names member 0 where it cannot tell whose data is wrong. */
+        if (streq(type, "CORRUPT") && (!on || streq(on, "0")))
+                return strdup("alarm CORRUPT: the members' data differs, etcd cannot tell whose is wrong, and refuses "
+                              "reads and writes. Compare them: " DH_ETCDCTL " endpoint hashkv --cluster; remove the "
+                              "member that differs, then clear the alarm: " DH_ETCDCTL " alarm disarm");
+
+        on = on ?: "a member";
         if (streq(type, "NOSPACE"))
                 return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
                               "writes. Make room, then clear the alarm: " DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL
@@ -36,7 +43,7 @@ char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address,
 
                 if (at)
                         *at = '\0';
-                on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : "a member";
+                on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : NULL;
                 text = explain_alarm(alarm + (*alarm == ' '), on, revision);
                 if (!text || strv_append(&all, text) < 0)
                         return NULL;

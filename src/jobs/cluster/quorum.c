@@ -12,139 +12,107 @@
 #define ROUNDS 4U
 #define ROUND_PAUSE (2 * USEC_PER_SEC) /* an election takes one second, and two in a bad network */
 
-void quorum_done(Quorum *q) {
-        for (size_t i = 0; i < q->n; i++) {
-                free(q->voters[i].address);
-                free(q->voters[i].client_url);
-                free(q->voters[i].peer_url);
-                free(q->voters[i].why);
-        }
-        free(q->voters);
-        *q = (Quorum){};
-}
-
-int quorum_add(Quorum *q, const char *address, const char *client_url, const char *peer_url) {
-        QuorumVoter *grown = reallocarray(q->voters, q->n + 1, sizeof(QuorumVoter)), *v;
-
-        if (!grown)
-                return -ENOMEM;
-        q->voters = grown;
-        v = q->voters + q->n++;
-        *v = (QuorumVoter){ .answer = QUORUM_UNCLEAR,
-                            .address = strdup(address),
-                            .client_url = strdup(client_url),
-                            .peer_url = strdup(peer_url) };
-        return v->address && v->client_url && v->peer_url ? 0 : -ENOMEM;
-}
-
-/* It asks us for a certificate that we do not have, and so shows that it is there. */
+/* The peer port asks for a certificate that the worker does not have, and so shows that the member is there. */
 bool quorum_peer_answers(Work *w, const char *peer_url) {
         int r = etcd_has_leader_metric(w->etcd, peer_url, ASK_TIMEOUT, NULL);
 
         return r >= 0 || !cluster_may_pass(r) || r == -ECONNRESET;
 }
 
-static int query_voter(Work *w, QuorumVoter *v) {
+int quorum_read_sign(Work *w, const char *endpoint, MemberSign *ret, char **reterr) {
+        _cleanup_free_ char *why = NULL;
         int r;
 
-        free(v->why);
-        v->why = NULL;
-        r = etcd_has_leader_metric(w->etcd, v->client_url, ASK_TIMEOUT, &v->why);
+        *ret = SIGN_UNKNOWN;
+        r = etcd_has_leader_metric(w->etcd, endpoint, ASK_TIMEOUT, &why);
+        if (r == -ECANCELED || cluster_may_pass(r))
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (r >= 0)
+                *ret = r > 0 ? SIGN_LEADER : SIGN_NO_LEADER;
+        return 0;
+}
+
+int quorum_ask_member(Work *w, ViewMember *m, bool try_peer_port) {
+        int r;
+
+        if (!m->endpoint)
+                return 0;
+
+        free(TAKE_PTR(m->error));
+        r = quorum_read_sign(w, m->endpoint, &m->sign, &m->error);
         if (r == -ECANCELED)
                 return r;
-        if (r < 0)
-                v->answer = cluster_may_pass(r) ? QUORUM_SILENT : QUORUM_UNCLEAR;
-        else
-                v->answer = r > 0 ? QUORUM_LEADER : QUORUM_NO_LEADER;
-        return 0;
-}
-
-int quorum_ask(Work *w, Quorum *q) {
-        q->alive = q->silent = 0;
-        q->leader = false;
-        for (size_t i = 0; i < q->n; i++) {
-                QuorumVoter *v = q->voters + i;
-                int r = query_voter(w, v);
-
-                if (r < 0)
-                        return r;
-                q->leader = q->leader || v->answer == QUORUM_LEADER;
-                q->silent += v->answer == QUORUM_SILENT;
-                q->alive += v->answer != QUORUM_SILENT;
+        if (r < 0) {
+                m->silent = !(try_peer_port && m->peer_url && quorum_peer_answers(w, m->peer_url));
+                return 0;
         }
-        return 0;
+        m->silent = false;
+
+        /* A learner never forgets its leader. Only a voter with a quorum answers a request that goes through raft. */
+        if (m->vote_unknown && m->sign == SIGN_LEADER && try_peer_port) {
+                _cleanup_free_ char *alarms = NULL;
+
+                m->vote_unknown = etcd_alarms(w->etcd, m->endpoint, ASK_TIMEOUT, &alarms, NULL) < 0;
+        }
+        return 1;
 }
 
-int quorum_is_lost(Work *w, Quorum *q) {
-        for (unsigned round = 0; round < ROUNDS; round++) {
+int quorum_watch(Work *w, View *v) {
+        for (unsigned round = 1;; round++) {
                 int r;
 
-                r = round > 0 ? work_sleep(w, ROUND_PAUSE) : 0;
-                if (r >= 0)
-                        r = quorum_ask(w, q);
+                FOREACH_VIEW_MEMBER (m, v) {
+                        r = quorum_ask_member(w, m, /* try_peer_port= */ round == ROUNDS);
+                        if (r < 0)
+                                return r;
+                }
+                if (round == ROUNDS || view_majority_is_alive(v))
+                        return 0;
+
+                r = work_sleep(w, ROUND_PAUSE);
                 if (r < 0)
                         return r;
-                if (q->alive >= q->n / 2 + 1)
-                        return 0;
         }
-        for (size_t i = 0; i < q->n; i++)
-                if (q->voters[i].answer == QUORUM_SILENT && quorum_peer_answers(w, q->voters[i].peer_url)) {
-                        q->voters[i].answer = QUORUM_UNCLEAR;
-                        q->silent--;
-                        q->alive++;
-                }
-        return q->alive < q->n / 2 + 1 && !q->leader;
 }
 
-const char *quorum_words(const QuorumVoter *v) {
-        static const char *const words[] = {
-                [QUORUM_SILENT] = "does not answer",
-                [QUORUM_NO_LEADER] = "answers, and knows no leader",
-                [QUORUM_LEADER] = "answers, and knows a leader",
-                [QUORUM_UNCLEAR] = "answers, but not as it should",
-        };
+/* ---- advice ---- */
 
-        return words[v->answer];
-}
-
-/* Where the rescue is to be run: here, where this is a survivor, else on the first one that answers. */
-static char *advice_of(Work *w, const Quorum *q) {
+/* The rescue is to be run on this host if it is a survivor, else on the first one that answers. */
+static char *advice_on_lost_quorum(Work *w, const View *v) {
         const Host *this = work_this_host(w);
         _cleanup_strv_ char **silent = NULL;
         _cleanup_free_ char *lost = NULL;
         const char *on = NULL;
 
-        for (size_t i = 0; i < q->n; i++) {
-                const QuorumVoter *v = q->voters + i;
-
-                if (v->answer != QUORUM_SILENT && (!on || (this && streq(v->address, this->address))))
-                        on = v->address;
-                if (v->answer == QUORUM_SILENT && strv_append(&silent, v->address) < 0)
+        FOREACH_VIEW_MEMBER (m, v) {
+                if (!m->silent && (!on || (this && streq(m->address, this->address))))
+                        on = member_label(m);
+                if (m->silent && strv_append(&silent, member_label(m)) < 0)
                         return NULL;
         }
         lost = strv_join(silent, ", ");
         return format("The quorum is lost: %zu of %zu members answer. Bring %s back (boot it; there: systemctl "
                       "start " DH_ETCD_UNIT "). Where a lost one never comes back, run on %s: dhetcd rescue %s",
-                      q->alive, q->n, lost ?: "the others", on ?: "the member with the newest data", w->job);
+                      view_voters_alive(v), view_voters(v), lost ?: "the others",
+                      on ?: "the member with the newest data", w->job);
 }
 
-static bool is_silent(const Quorum *q, const Host *h) {
-        for (size_t i = 0; i < q->n; i++)
-                if (streq(q->voters[i].address, h->address))
-                        return q->voters[i].answer == QUORUM_SILENT;
-        return false;
+static bool is_silent(const View *v, const Host *h) {
+        const ViewMember *m = view_member_at(v, h->address);
+
+        return m && m->silent;
 }
 
 /* etcd changes no members where too few of them would be connected then. */
-static char *advice_on_silent(Work *w, const Quorum *q) {
+static char *advice_on_silent(Work *w, const View *v) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 _cleanup_free_ char *without = NULL;
 
-                if (host_is_lost(h) && is_silent(q, h))
+                if (host_is_lost(h) && is_silent(v, h))
                         return format("%s does not answer. Bring it back, or take it out of the cluster: "
                                       "etcdctl.sh member remove %" PRIx64,
                                       h->address, h->member_id);
-                if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(q, h)))
+                if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(v, h)))
                         continue;
                 if (!h->this_host)
                         without = format(". Where it never comes back: dhetcd recover --without=%s %s", h->address,
@@ -165,17 +133,31 @@ static bool votes(Work *w, const Host *h) {
 }
 
 char *quorum_advice(Work *w) {
-        _cleanup_(quorum_done) Quorum q = {};
+        _cleanup_(view_done) View v = {};
         char *alarms = NULL;
-        int lost;
 
         if (!w->etcd)
                 return NULL;
-        FOREACH_HOST (h, w, HOSTS_ALL)
-                if (votes(w, h) && quorum_add(&q, h->address, h->client_url, h->peer_url) < 0)
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                ViewMember *m;
+
+                if (!votes(w, h))
+                        continue;
+                if (view_assume_member(&v, h->name, h->peer_url, h->client_url, &m) < 0)
                         return NULL;
-        lost = q.n > 1 ? quorum_is_lost(w, &q) : quorum_ask(w, &q); /* a single voter needs no rescue to start */
-        if (lost != 0)
-                return lost > 0 ? advice_of(w, &q) : NULL;
-        return alarms_find(w, &alarms, NULL) > 0 ? alarms : advice_on_silent(w, &q);
+                (void) snprintf(m->address, sizeof(m->address), "%s", h->address);
+        }
+
+        if (v.cluster.n_members == 1) { /* a single voter needs no rescue to start */
+                if (quorum_ask_member(w, v.cluster.members, /* try_peer_port= */ false) < 0)
+                        return NULL;
+        } else if (v.cluster.n_members > 1) {
+                if (quorum_watch(w, &v) < 0)
+                        return NULL;
+                if (view_quorum_is_lost(&v))
+                        return advice_on_lost_quorum(w, &v);
+        }
+
+        return alarms_find(w, &alarms, NULL) > 0 ? alarms : advice_on_silent(w, &v);
 }

@@ -11,10 +11,13 @@ static int is_alone(Work *w, char **reterr) {
         int r;
 
         r = etcd_member_list(w->etcd, own->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
-        if (r >= 0) /* goes through raft in every version; the list does not in 3.4 */
-                r = etcd_alarms(w->etcd, own->client_url, ETCD_TIMEOUT, &alarms, reterr);
         if (r < 0)
                 return r == -ECANCELED ? r : 0;
+        /* The question about alarms goes through raft in every version; the list does not in 3.4. */
+        r = etcd_alarms(w->etcd, own->client_url, ETCD_TIMEOUT, &alarms, reterr);
+        if (r < 0)
+                return r == -ECANCELED ? r : 0;
+
         if (members->n == 1 && !members->items[0].learner &&
             strv_contains(members->items[0].peer_urls, own->peer_url)) {
                 own->role = ROLE_MEMBER; /* from now on it is one to ask */
@@ -23,6 +26,15 @@ static int is_alone(Work *w, char **reterr) {
         }
         (void) fail(reterr, -EUCLEAN, "%s: the member list has %zu members, not this one alone", own->address,
                     members->n);
+
+        /* Before 3.5.25 force-new-cluster leaves learners in the list. */
+        for (const EtcdMember *m = members->items; m < members->items + members->n; m++) {
+                if (!m->learner || strv_contains(m->peer_urls, own->peer_url))
+                        continue;
+                r = etcd_member_remove(w->etcd, own->client_url, m->id, ETCD_TIMEOUT, reterr);
+                if (r == -ECANCELED)
+                        return r;
+        }
         return 0;
 }
 

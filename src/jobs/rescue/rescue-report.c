@@ -29,6 +29,16 @@ static const char *when(uint64_t usec, char ret[static 64]) {
         return ret;
 }
 
+static const char *describe_sign(const ViewMember *m) {
+        if (m->silent || !m->endpoint)
+                return "does not answer";
+        if (m->vote_unknown)
+                return "answers, and may be a learner";
+        if (m->sign == SIGN_UNKNOWN)
+                return "runs, but serves no clients";
+        return m->learner ? "answers" : "answers, and knows no leader";
+}
+
 static void report_found(Work *w, const RescueView *v) {
         const HostFacts *f = &v->facts;
         char text[64];
@@ -36,10 +46,17 @@ static void report_found(Work *w, const RescueView *v) {
         line(w, "Found: this member is %s (%s), its data directory %s has %" PRIu64 " MiB, %s is %s.", v->own->name,
              v->own->address, f->data_directory.path ?: "unknown", (uint64_t) f->data_directory.used_bytes >> 20,
              DH_ETCD_UNIT, f->unit.active_state ?: "unknown");
-        for (size_t i = 0; i < v->quorum.n; i++)
-                line(w, "Found: member %s %s.", v->quorum.voters[i].address, quorum_words(v->quorum.voters + i));
-        line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", v->quorum.alive,
-             v->quorum.n, v->quorum.n / 2 + 1);
+        FOREACH_VIEW_MEMBER (m, &v->view) {
+                char index[64] = "";
+
+                if (member_answers(m))
+                        (void) snprintf(index, sizeof(index), "; it has applied raft entry %" PRIu64,
+                                        m->status.raft_applied_index);
+                line(w, "Found: %s %s %s%s.", m->learner ? "learner" : "member", member_label(m), describe_sign(m),
+                     index);
+        }
+        line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", view_voters_alive(&v->view),
+             view_voters(&v->view), view_voters(&v->view) / 2 + 1);
         if (v->has_newest)
                 line(w,
                      "Found: the newest snapshot that a job of this host saved is that of job %s, of %s, %" PRIu64
@@ -67,20 +84,27 @@ static void report_work(Work *w, const RescueView *v) {
 static void report_loss(Work *w, const RescueView *v) {
         char text[64];
 
+        /* force-new-cluster drops the log entries above the commit index on disk, which lags the acknowledgements. */
         if (v->chosen.path)
                 line(w, "Lost: everything that was written after %s, passwords of etcd's users included.",
                      when(v->chosen.usec, text));
-        else if (v->quorum.n == 2)
-                line(w, "Lost: nothing that was acknowledged, as both members had it.");
+        else if (view_voters(&v->view) <= 2)
+                line(w, "Lost: possibly the last writes before the quorum was lost, even acknowledged ones: etcd drops "
+                        "those that this member had not yet recorded as committed.");
         else
-                line(w, "Lost: what a majority without this member acknowledged last. Take the surviving member with "
-                        "the highest RAFT APPLIED INDEX in: etcdctl.sh endpoint status --cluster");
-        for (size_t i = 0; i < v->quorum.n; i++)
-                if (v->quorum.voters[i].address && !streq(v->quorum.voters[i].address, v->own->address))
+                line(w, "Lost: the last writes that a majority without this member acknowledged, and those that this "
+                        "member had not yet recorded as committed. If several members survive, rescue the one with "
+                        "the highest INDEX in: dhetcd cluster");
+
+        FOREACH_VIEW_MEMBER (m, &v->view)
+                if (!streq(m->peer_url, v->own->peer_url))
                         line(w,
                              "Lost: member %s, whatever it has. Be sure that it is off, and try to bring it back "
                              "first: members that only this host cannot see would go on as another cluster.",
-                             v->quorum.voters[i].address);
+                             member_label(m));
+        if (!v->chosen.path)
+                line(w, "Note: etcd before 3.5.22 keeps a record of the lost voters, which reappear as members on etcd "
+                        "3.6. Update to 3.5.26 or later before you go to 3.6.");
 }
 
 void rescue_report_plan(Work *w, const RescueView *v) {

@@ -64,18 +64,27 @@ bool rescue_has_answered(const Work *w) {
         return txn_recall(w->transaction, "answered");
 }
 
-/* As quorum_is_lost(), of the members that rescue-probe found: they may have come back since. This one is stopped. */
+/* Returns 1 if the voters that rescue-probe found still have no quorum, else 0: they may have come back since. */
 static int is_still_lost(Work *w) {
-        _cleanup_(quorum_done) Quorum q = {};
+        _cleanup_(view_done) View v = {};
         json_t *voter;
-        int r = 0;
         size_t i;
+        int r;
 
-        json_array_foreach ((json_t *) txn_recall(w->transaction, "voters"), i, voter)
-                if (r >= 0)
-                        r = quorum_add(&q, json_get_string(voter, "address"), json_get_string(voter, "client_url"),
-                                       json_get_string(voter, "peer_url"));
-        return r < 0 ? r : quorum_is_lost(w, &q);
+        json_array_foreach ((json_t *) txn_recall(w->transaction, "voters"), i, voter) {
+                ViewMember *m;
+
+                r = view_assume_member(&v, NULL, json_get_string(voter, "peer_url"),
+                                       json_get_string(voter, "client_url"), &m);
+                if (r < 0)
+                        return r;
+                m->vote_unknown = json_is_true(json_object_get(voter, "vote_unknown"));
+        }
+
+        r = quorum_watch(w, &v);
+        if (r < 0)
+                return r;
+        return view_quorum_is_lost(&v);
 }
 
 static int rescue_start_check(void *world, char **reterr) {

@@ -31,7 +31,7 @@ int rescue_snapshot_take_in(Work *w, RescueSnapshot *s, char **reterr) _must_che
 typedef struct RescueView {
         HostFacts facts; /* this host's */
         Host *own;
-        Quorum quorum; /* all voters, this one too */
+        View view;
         RescueSnapshot newest, chosen;
         bool has_newest;
 } RescueView;

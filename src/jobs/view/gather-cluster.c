@@ -7,13 +7,22 @@
 #include <assert.h>
 
 #include "basic/error.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "disk/lock-file.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/quorum.h"
 
 #define PROBE_TIMEOUT (4 * USEC_PER_SEC) /* somebody waits at a terminal, and endpoints are asked one after another */
 
+/* A member without a leader answers at once, or waits for a login that it cannot serve. */
+#define LEADERLESS_TIMEOUT (2 * USEC_PER_SEC)
+
 static uint64_t timeout_of(const Work *w) {
         return w->transaction ? ETCD_TIMEOUT : PROBE_TIMEOUT;
+}
+
+static uint64_t timeout_after(const Work *w, MemberSign sign) {
+        return sign == SIGN_NO_LEADER ? LEADERLESS_TIMEOUT : timeout_of(w);
 }
 
 static bool is_fatal(int error) {
@@ -93,6 +102,48 @@ static int add_endpoints_as_members(ViewCluster *c) {
         return 0;
 }
 
+/* The job that has locked this host may have added members that config.yaml does not list yet. */
+static int assume_nodes_of_job(const char *job, View *v) {
+        _cleanup_json_ json_t *plan = job_id_is_valid(job) ? host_plan_read(job) : NULL;
+        json_t *host;
+        size_t i;
+
+        json_array_foreach (json_object_get(json_object_get(plan, "plan"), "hosts"), i, host) {
+                const char *peer_url = json_get_string(host, "peer_url");
+                ViewMember *m;
+                int r;
+
+                if (!peer_url || view_member_by_peer(v, peer_url))
+                        continue;
+                r = view_assume_member(v, json_get_string(host, "name"), peer_url, json_get_string(host, "client_url"),
+                                       &m);
+                if (r < 0)
+                        return r;
+                m->vote_unknown = !json_is_true(json_object_get(host, "member"));
+        }
+        return 0;
+}
+
+/* Without a member list, the members are those of this host's config.yaml. */
+static int assume_members(const HostFacts *own, View *v) {
+        _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+
+        if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
+                return add_endpoints_as_members(&v->cluster);
+
+        for (const ClusterEntry *entry = entries->items; entry < entries->items + entries->n; entry++) {
+                bool is_own = streq(entry->peer_url, own->config.initial_advertise_peer_urls);
+                ViewMember *m;
+                int r;
+
+                r = view_assume_member(v, entry->name, entry->peer_url,
+                                       is_own ? own->config.advertise_client_urls : NULL, &m);
+                if (r < 0)
+                        return r;
+        }
+        return assume_nodes_of_job(own->lock.job, v);
+}
+
 /* Returns the client port at the address of this host's member, if that runs; else NULL. The URLs that a member
  * advertises may lead to a load balancer, and so to another member. Caller frees. */
 static char *own_endpoint(const HostFacts *own) {
@@ -117,12 +168,13 @@ static void note_list_error(ViewCluster *c, int error, const char *why) {
 }
 
 /* Asks one endpoint. Returns 1 if the view has its list then, else 0. */
-static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t cluster_id, ViewCluster *c) {
+static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t cluster_id, uint64_t timeout,
+                    ViewCluster *c) {
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = etcd_member_list(w->etcd, endpoint, source == LIST_OF_QUORUM, timeout_of(w), &list, &why);
+        r = etcd_member_list(w->etcd, endpoint, source == LIST_OF_QUORUM, timeout, &list, &why);
         if (is_fatal(r))
                 return r;
         if (r < 0) {
@@ -145,13 +197,46 @@ static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t c
         return 1;
 }
 
-static int find_list(Work *w, const HostFacts *own, ListSource weakest, ViewCluster *c) {
+/* Asks the endpoints for a quorum's list. With `ret_alive` those are passed over whose metrics show that they have
+ * none, and those that answer are returned. */
+static int find_list_of_quorum(Work *w, char *const *endpoints, uint64_t cluster_id, ViewCluster *c,
+                               char ***ret_alive) {
+        STRV_FOREACH (url, endpoints) {
+                _cleanup_free_ char *why = NULL;
+                MemberSign sign = SIGN_UNKNOWN;
+                int r;
+
+                r = ret_alive ? quorum_read_sign(w, *url, &sign, &why) : 0;
+                if (is_fatal(r))
+                        return r;
+                if (r < 0) {
+                        note_list_error(c, r, why);
+                        continue;
+                }
+                if (ret_alive && strv_append(ret_alive, *url) < 0)
+                        return -ENOMEM;
+                if (sign == SIGN_NO_LEADER) {
+                        why = format("%s knows no leader", *url);
+                        note_list_error(c, -EHOSTDOWN, why);
+                        continue;
+                }
+
+                r = try_list(w, *url, LIST_OF_QUORUM, cluster_id, timeout_of(w), c);
+                if (r != 0)
+                        return r;
+                if (c->error_code == -EACCES) /* every member would refuse the password */
+                        break;
+        }
+        return 0;
+}
+
+static int find_list(Work *w, const HostFacts *own, bool need_quorum, ViewCluster *c) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *first = own_endpoint(own);
-        _cleanup_strv_ char **order = NULL;
+        _cleanup_strv_ char **order = NULL, **alive = NULL;
         int r;
 
-        r = first ? etcd_status(w->etcd, first, timeout_of(w), &status, NULL) : -ENOENT;
+        r = first ? etcd_status(w->etcd, first, need_quorum ? timeout_of(w) : PROBE_TIMEOUT, &status, NULL) : -ENOENT;
         if (is_fatal(r))
                 return r;
         if (r >= 0 && !status.learner && strv_append(&order, first) < 0)
@@ -160,14 +245,15 @@ static int find_list(Work *w, const HostFacts *own, ListSource weakest, ViewClus
                 if (!strv_contains(order, *url) && strv_append(&order, *url) < 0)
                         return -ENOMEM;
 
-        for (ListSource source = LIST_OF_QUORUM; source >= weakest; source--)
-                STRV_FOREACH (url, order) {
-                        r = try_list(w, *url, source, status.cluster_id, c);
-                        if (r != 0)
-                                return r;
-                        if (c->error_code == -EACCES) /* every member would refuse the password */
-                                break;
-                }
+        r = find_list_of_quorum(w, order, status.cluster_id, c, need_quorum ? NULL : &alive);
+        if (r != 0)
+                return r;
+
+        STRV_FOREACH (url, alive) {
+                r = try_list(w, *url, LIST_OF_ONE_MEMBER, status.cluster_id, PROBE_TIMEOUT, c);
+                if (r != 0)
+                        return r;
+        }
         return 0;
 }
 
@@ -187,7 +273,7 @@ int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, 
         if (r < 0)
                 return r;
 
-        r = find_list(w, own, need_quorum ? LIST_OF_QUORUM : LIST_OF_ONE_MEMBER, c);
+        r = find_list(w, own, need_quorum, c);
         if (r < 0)
                 return r;
         if (c->source == LIST_OF_QUORUM) {
@@ -197,7 +283,7 @@ int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, 
                 return fail(reterr, c->error_code, "the cluster does not answer: %s; see: dhetcd doctor",
                             error_text(c->error, c->error_code));
 
-        return c->list ? add_listed_members(c) : add_endpoints_as_members(c);
+        return c->list ? add_listed_members(c) : assume_members(own, v);
 }
 
 /* ---- the members ---- */
@@ -233,13 +319,24 @@ int view_query_member(Work *w, View *v, ViewMember *m) {
         m->status = (EtcdStatus){};
         free(TAKE_PTR(m->error));
 
-        r = etcd_status(w->etcd, m->endpoint, timeout_of(w), &m->status, &m->error);
+        m->health = MEMBER_NO_ANSWER;
+
+        if (v->cluster.source != LIST_OF_QUORUM) {
+                r = quorum_ask_member(w, m, /* try_peer_port= */ true);
+                if (r <= 0)
+                        return r;
+        }
+
+        r = etcd_status(w->etcd, m->endpoint, timeout_after(w, m->sign), &m->status, &m->error);
         if (is_fatal(r))
                 return r;
-
-        m->silent = r < 0 && r != -EHOSTDOWN && cluster_may_pass(r);
+        if (v->cluster.source == LIST_OF_QUORUM)
+                m->silent = r < 0 && r != -EHOSTDOWN && cluster_may_pass(r);
         if (r < 0) {
-                m->health = MEMBER_NO_ANSWER;
+                if (m->sign != SIGN_UNKNOWN && cluster_may_pass(r))
+                        (void) fail(&m->error, r, "it runs, but its status needs a login, which needs a quorum");
+                else
+                        m->sign = SIGN_UNKNOWN;
                 m->error = m->error ?: strdup(strerror(-r));
                 return 0;
         }
@@ -247,6 +344,7 @@ int view_query_member(Work *w, View *v, ViewMember *m) {
         if (!v->cluster.list) {
                 m->id = m->status.member_id;
                 m->learner = m->status.learner;
+                m->vote_unknown = false;
         }
         m->lag = index > m->status.raft_applied_index ? index - m->status.raft_applied_index : 0;
         m->health = health_of(&v->cluster, m);
@@ -347,11 +445,6 @@ int view_query_members(Work *w, View *v) {
         r = query_alarms(w, v);
         if (r < 0)
                 return r;
-
-        /* A member whose peer port answers is alive, and keeps the quorum from being called lost. */
-        if (v->cluster.source == LIST_OF_ONE_MEMBER)
-                FOREACH_VIEW_MEMBER (m, v)
-                        m->silent = m->silent && !(m->peer_url && quorum_peer_answers(w, m->peer_url));
 
         return v->cluster.list ? find_strangers(w, &v->cluster) : 0;
 }

@@ -14,7 +14,7 @@ static const char *role_of(const View *v, const ViewMember *m) {
         if (m->learner)
                 return "learner";
         if (!member_answers(m))
-                return v->cluster.list ? "voter" : "?";
+                return v->cluster.list || (v->cluster.assumed && !m->vote_unknown) ? "voter" : "?";
         return v->cluster.leader != 0 && m->status.member_id == v->cluster.leader ? "leader" : "follower";
 }
 
@@ -24,12 +24,13 @@ static json_t *member_to_json(const View *v, const ViewMember *m) {
                 [MEMBER_NO_LEADER] = "no leader",     [MEMBER_ALARM] = "alarm",         [MEMBER_LAGGING] = "lagging",
                 [MEMBER_HEALTHY] = "healthy",
         };
+        const char *health = healths[member_runs_without_status(m) ? MEMBER_NO_LEADER : m->health];
         const EtcdStatus *s = &m->status;
         _cleanup_json_ json_t *row = NULL;
 
         row = json_pack("{so ss? ss? ss? ss? ss ss sb ss?}", "id", hex(m->id), "name", m->name, "address",
                         member_address(m), "peer_url", m->peer_url, "endpoint", m->endpoint, "role", role_of(v, m),
-                        "health", healths[m->health], "answers", (int) member_answers(m), "error",
+                        "health", health, "answers", (int) member_answers(m), "error",
                         member_answers(m) ? s->errors : m->error);
         if (!row || !member_answers(m))
                 return TAKE_PTR(row);

@@ -2,6 +2,7 @@
 
 #include "view.h"
 
+#include "bus/names.h"
 #include "jobs/cluster/alarm.h"
 
 #define LINKED_VOTERS_MAX 16U /* the subsets of so many voters are tried */
@@ -18,6 +19,7 @@ void view_cluster_done(ViewCluster *c) {
         free(c->strangers);
         etcd_members_free(c->list);
         strv_free(c->endpoints);
+        strv_free(c->assumed);
         free(c->error);
         free(c->alarms);
         free(c->data_error);
@@ -76,6 +78,57 @@ ViewMember *view_member_by_id(const View *v, uint64_t id) {
         return NULL;
 }
 
+ViewMember *view_member_by_peer(const View *v, const char *peer_url) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (peer_url && streq(m->peer_url, peer_url))
+                        return m;
+        return NULL;
+}
+
+static int keep_string(ViewCluster *c, const char *s, const char **ret) {
+        int r;
+
+        r = strv_append(&c->assumed, s ?: "");
+        if (r < 0)
+                return r;
+
+        *ret = s ? c->assumed[strv_length(c->assumed) - 1] : NULL;
+        return 0;
+}
+
+int view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint, ViewMember **ret) {
+        ViewCluster *c = &v->cluster;
+        ViewMember *grown = reallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
+        char host[HOST_MAX];
+        uint16_t port;
+        int r;
+
+        if (!grown)
+                return -ENOMEM;
+        c->members = grown;
+        m = c->members + c->n_members++;
+        *m = (ViewMember){};
+
+        r = keep_string(c, name, &m->name);
+        if (r < 0)
+                return r;
+        r = keep_string(c, peer_url, &m->peer_url);
+        if (r < 0)
+                return r;
+        if (address_from_url(peer_url ?: "", m->address, &port) < 0)
+                m->address[0] = '\0';
+
+        if (endpoint || host_from_url(peer_url ?: "", host, &port) >= 0) {
+                m->endpoint = endpoint ? strdup(endpoint) : address_url(host, DH_ETCD_CLIENT_PORT);
+                if (!m->endpoint)
+                        return -ENOMEM;
+                m->health = MEMBER_NO_ANSWER;
+        }
+
+        *ret = m;
+        return 0;
+}
+
 const char *member_label(const ViewMember *m) {
         if (m->address[0])
                 return m->address;
@@ -86,23 +139,40 @@ const char *member_label(const ViewMember *m) {
         return m->endpoint ?: "a member";
 }
 
+/* A node whose vote is unknown counts only if it is silent. If it ran and had a vote that makes a majority, there would
+ * be a leader. */
+static bool counts_as_voter(const ViewMember *m) {
+        return !m->learner && (!m->vote_unknown || m->silent);
+}
+
 size_t view_voters(const View *v) {
         size_t n = 0;
 
         FOREACH_VIEW_MEMBER (m, v)
-                n += !m->learner;
+                n += counts_as_voter(m);
         return n;
 }
 
-bool view_quorum_is_lost(const View *v) {
-        size_t alive = 0;
+size_t view_voters_alive(const View *v) {
+        size_t n = 0;
 
-        if (v->cluster.source != LIST_OF_ONE_MEMBER)
+        FOREACH_VIEW_MEMBER (m, v)
+                n += counts_as_voter(m) && !m->silent && m->health != MEMBER_NOT_STARTED;
+        return n;
+}
+
+bool view_majority_is_alive(const View *v) {
+        return view_voters_alive(v) > view_voters(v) / 2;
+}
+
+bool view_quorum_is_lost(const View *v) {
+        if (v->cluster.source == LIST_OF_QUORUM || (v->cluster.source == LIST_NONE && !v->cluster.assumed))
                 return false;
 
         FOREACH_VIEW_MEMBER (m, v)
-                alive += !m->learner && !m->silent && m->health != MEMBER_NOT_STARTED;
-        return alive < view_voters(v) / 2 + 1;
+                if (counts_as_voter(m) && m->sign == SIGN_LEADER)
+                        return false;
+        return !view_majority_is_alive(v);
 }
 
 uint64_t view_db_size(const View *v) {

@@ -20,6 +20,9 @@ typedef enum MemberHealth {
         MEMBER_HEALTHY,
 } MemberHealth;
 
+/* What a member's metrics say. They need no login, and so no quorum. */
+typedef enum MemberSign { SIGN_UNKNOWN, SIGN_NO_LEADER, SIGN_LEADER } MemberSign;
+
 typedef enum MemberData {
         DATA_UNKNOWN,
         DATA_AGREES,
@@ -34,12 +37,14 @@ typedef struct ViewMember {
         char address[ADDRESS_MAX]; /* "": its URLs have names only */
         char *endpoint;            /* NULL: it has never started */
         bool learner;
+        bool vote_unknown; /* a job was adding it, and no member list tells whether it was promoted */
 
         MemberHealth health;
         EtcdStatus status; /* valid if it answers */
         uint64_t lag;
-        bool silent; /* nothing at all answers there */
-        char *error; /* why it does not answer */
+        bool silent;     /* nothing at all answers there */
+        char *error;     /* why it does not answer */
+        MemberSign sign; /* asked only where no quorum gave the member list */
 
         bool has_metrics;
         EtcdMetrics metrics;
@@ -62,7 +67,9 @@ typedef struct ViewCluster {
         bool id_is_own;   /* the list has the cluster ID of this host's member */
         char **endpoints; /* of this host's root client */
 
-        ViewMember *members; /* without a list: one for each of the endpoints */
+        /* Without a list: those that this host's files name, or else one for each of the endpoints. */
+        ViewMember *members;
+        char **assumed; /* the names and peer URLs of members from files; NULL: there are none */
         size_t n_members;
         ViewStranger *strangers;
         size_t n_strangers;
@@ -140,6 +147,9 @@ typedef struct View {
                 const char *vendor_cluster_id; /* NULL: each host's own counts */
                 uint64_t leaving;              /* the member that it takes out; 0: none */
                 bool move_data_aside;
+                const char *replaces; /* the stuck job that ends with it; NULL: none */
+                bool from_backup;     /* the members get the data of a backup, which has so many bytes: */
+                uint64_t backup_bytes;
         } job;
 } View;
 
@@ -161,10 +171,21 @@ ViewHost *view_this_host(const View *v);
 const HostFacts *view_facts(const View *v, const char *address); /* NULL also if the host does not answer */
 ViewMember *view_member_at(const View *v, const char *address);
 ViewMember *view_member_by_id(const View *v, uint64_t id);
+ViewMember *view_member_by_peer(const View *v, const char *peer_url);
+
+/* Adds a member that no member list has confirmed. Without an endpoint it gets the client port at its peer address.
+ * Strings are copied, and may be NULL. Pointers to other members are not valid afterwards. */
+int view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint,
+                       ViewMember **ret) _must_check_;
 
 static inline bool member_answers(const ViewMember *m) {
         return m->health >= MEMBER_OTHER;
 }
+/* Returns whether the member's etcd runs, though it gives no status: that may need a login, and a login a quorum. */
+static inline bool member_runs_without_status(const ViewMember *m) {
+        return !member_answers(m) && m->sign != SIGN_UNKNOWN;
+}
+
 /* Returns whether the member takes part in the quorum, or would with a vote. One with an alarm or a lag does. */
 static inline bool member_works(const ViewMember *m) {
         return m && m->health >= MEMBER_ALARM;
@@ -179,6 +200,8 @@ static inline const char *member_address(const ViewMember *m) {
 const char *member_label(const ViewMember *m);
 
 size_t view_voters(const View *v);
+size_t view_voters_alive(const View *v);
+bool view_majority_is_alive(const View *v);
 bool view_quorum_is_lost(const View *v); /* so many voters are silent that no quorum can form */
 uint64_t view_db_size(const View *v);    /* the largest */
 

@@ -37,6 +37,10 @@ class RescueCase(LabCase):
         kept = [p.name for p in self.lab.host("dh1").path("/var/lib/etcd/dh").iterdir()]
         self.assertTrue([n for n in kept if f"dhetcd-{job['job']}" in n], kept)
         self.assertNotIn("is not complete", output)
+        self.assertIn("from the etcd nodes of cluster.cnf", output)
+        self.assertRegex(output, "Left to do: .*Deephaven.* restart")
+        self.lab.check_clients("dh1", complete=True)
+        self.lab.check_packages("dh1")
 
     def lose_dh2(self):
         """The cluster has two voters; then the second is gone."""
@@ -111,7 +115,7 @@ class Rescue(RescueCase):
             self.lose_dh2()
             before = self.files()
             output = self.rescue(expect=REFUSED)
-            for word in (f"member {address(2)} does not answer", "1 of 2 members answer", "Lost: nothing that was",
+            for word in (f"member {address(2)} does not answer", "1 of 2 members answer", "Lost: possibly the last",
                          "this was only the plan", f"dhetcd rescue {YES}"):
                 self.assertIn(word, output)
             self.assertEqual(self.files(), before)
@@ -413,6 +417,39 @@ class RescueSecond(RescueCase):
         done = self.dhetcd("rescue", YES, host=host)
         self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
         return done.stdout + done.stderr
+
+
+class RescueBesideLearner(RescueCase):
+    """An old voter dies while a learner runs. This etcd gives neither member list nor status without a quorum."""
+
+    seconds = 150
+    lab_options = {"hosts": 3, "members": 2, "etcd_version": "3.5.30", "meson_options": ["-Dfailpoints=true"],
+                   "switches": {"ca": "same"}}
+
+    def test_rescue(self):
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=5\n")
+        event = At(self, "run.promote.before-intent", lambda: self.lab.cut_power("dh2"))
+        output = self.add(address(3), expect=STUCK, timeout=900)
+        event.done()
+        stuck = self.newest_job()["job"]
+        self.assertIn(f"dhetcd rescue {stuck}", output)
+
+        cluster = json.loads(self.dhetcd("--json=short", "cluster").stdout)
+        self.assertTrue(cluster["lost"], cluster)
+        self.assertEqual([m["health"] for m in cluster["members"] if m["address"] == address(1)], ["no leader"])
+        found = json.loads(self.dhetcd("--json=short", "doctor").stdout)["findings"]
+        commands = [f["command"] or "" for f in found]
+        self.assertTrue([c for c in commands if c.startswith("dhetcd rescue")], found)
+        self.assertFalse([c for c in commands if c.startswith("dhetcd remove") or "member remove" in c], found)
+
+        self.clients_work = False  # those of the learner's host
+        self.rescued_by(self.rescue(YES, stuck))
+
+
+class RescueBesideOldLearner(RescueBesideLearner):
+    """This etcd keeps the learner in its member list after force-new-cluster."""
+
+    lab_options = {**RescueBesideLearner.lab_options, "etcd_version": None}
 
 
 class RescueProgram(RescueCase):

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Whether a host can go on with other data: as the survivor of a rescue, or as a member that is restored. */
+
+#include <inttypes.h>
+
+#include "subjects.h"
+
+#define MIB ((uint64_t) 1 << 20)
+#define WAL_MARGIN (192 * MIB) /* etcd makes a WAL file of 64 MiB before it needs it, and one more */
+
+/* Reports the evidence alone, since it has the next command. */
+static void refuse(Finding *f, const ViewHost *h, int error) {
+        if (!f)
+                return;
+
+        f->error = error;
+        if (h && !h->this_host)
+                finding_message(f, "%s: %s", h->address, f->evidence);
+        else
+                finding_message(f, "%s", f->evidence);
+}
+
+static bool has_peer_url(const HostFacts *facts) {
+        char host[HOST_MAX];
+        uint16_t port;
+
+        return host_from_url(facts->config.initial_advertise_peer_urls ?: "", host, &port) >= 0;
+}
+
+/* Returns whether config.yaml is that of a member on this host. */
+static bool examine_config(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        char address[ADDRESS_MAX];
+        uint16_t port;
+
+        if (!facts->has_config) {
+                refuse(finding_add(e, h->address, NULL, "this host is no member: %s",
+                                   facts->config_error ?: DH_ETCD_CONFIG " is not there"),
+                       h, -ENOENT);
+                return false;
+        }
+        if (!facts->config.name || !facts->config.initial_cluster || !has_peer_url(facts)) {
+                refuse(finding_add(e, h->address, NULL,
+                                   "%s lacks name, initial-cluster, or one initial-advertise-peer-urls "
+                                   "https://HOST:PORT",
+                                   DH_ETCD_CONFIG),
+                       h, -ENOKEY);
+                return false;
+        }
+        if (address_from_url(facts->config.initial_advertise_peer_urls, address, &port) >= 0 &&
+            !json_has_string(facts->addresses, address)) {
+                refuse(finding_add(e, h->address, NULL, "%s is of another host: %s is no address of this one",
+                                   DH_ETCD_CONFIG, address),
+                       h, -EUCLEAN);
+                return false;
+        }
+        if (facts->config.force_new_cluster)
+                refuse(finding_add(e, h->address, NULL,
+                                   "%s has force-new-cluster: true already; somebody began a rescue by hand. Remove "
+                                   "that line",
+                                   DH_ETCD_CONFIG),
+                       h, -EUCLEAN);
+        return true;
+}
+
+/* The present data is kept as it is. What lies outside of the data directory would be the same for old and new data. */
+static void examine_data(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        const char *path = facts->data_directory.path ?: "";
+        bool keeps_data = !e->view->job.from_backup;
+
+        if (facts->data_directory.refused)
+                refuse(finding_add(e, h->address, NULL, "%s", facts->data_directory.refused), h, -EACCES);
+        else if (keeps_data && !streq(facts->data_directory.state, "in-use"))
+                refuse(finding_add(e, h->address, NULL,
+                                   "the data directory %s of this member is %s. What is left is a snapshot: dhetcd "
+                                   "rescue --from-snapshot=JOB",
+                                   path, facts->data_directory.state ?: "unknown"),
+                       h, -ENOENT);
+        else if (facts->config.wal_dir)
+                refuse(finding_add(e, h->address, NULL,
+                                   "%s has wal-dir: %s, which could not be put back. Stop %s, move that directory to "
+                                   "%s/member/wal, and remove the line",
+                                   DH_ETCD_CONFIG, facts->config.wal_dir, DH_ETCD_UNIT, path),
+                       h, -EUCLEAN);
+        else if (keeps_data && facts->data_directory.link)
+                refuse(finding_add(e, h->address, NULL,
+                                   "%s/%s is a symbolic link: a rescue could not restore what it leads to. Stop %s, "
+                                   "and move that in place of the link",
+                                   path, facts->data_directory.link, DH_ETCD_UNIT),
+                       h, -EUCLEAN);
+}
+
+void check_survivor(Examiner *e, const ViewHost *h) {
+        const char *job = h->facts.lock.job;
+
+        if (h->role == ROLE_LEFT || h->role == ROLE_JOINING || !examine_config(e, h))
+                return;
+
+        if (!streq(h->facts.unit.load_state, "loaded"))
+                refuse(finding_add(e, h->address, NULL, "this host is no member: there is no %s", DH_ETCD_UNIT), h,
+                       -ENOENT);
+        else if (job && e->moment == MOMENT_RESCUE && !streq(job, e->view->job.replaces))
+                refuse(finding_add(e, h->address, NULL,
+                                   "job %s has locked this host. Should it end with the rescue: dhetcd rescue %s", job,
+                                   job),
+                       h, -EBUSY);
+        else
+                examine_data(e, h);
+}
+
+void check_survivor_votes(Examiner *e, const ViewHost *h) {
+        const char *peer_url = h->facts.config.initial_advertise_peer_urls;
+        const ViewMember *own = view_member_by_peer(e->view, peer_url);
+
+        if (!h->this_host || e->view->cluster.n_members == 0)
+                return;
+
+        if (own && own->learner)
+                refuse(finding_add(e, h->address, NULL,
+                                   "this member is a learner: it has no vote, and maybe not all data"),
+                       h, -EINVAL);
+        else if (!own && e->view->cluster.source != LIST_NONE)
+                refuse(finding_add(e, h->address, NULL, "etcd on this host is no member of the cluster any more"), h,
+                       -EINVAL);
+        else if (!own)
+                refuse(finding_add(e, h->address, NULL,
+                                   "this host is no member: initial-cluster of %s does not list %s", DH_ETCD_CONFIG,
+                                   peer_url ?: "it"),
+                       h, -EINVAL);
+}
+
+void check_quorum_is_lost(Examiner *e) {
+        const View *v = e->view;
+
+        if (v->cluster.n_members == 0 || view_quorum_is_lost(v))
+                return;
+
+        refuse(finding_add(e, NULL, NULL,
+                           "%s: %zu of %zu members answer. A rescue would only lose data; see: dhetcd cluster",
+                           v->cluster.source == LIST_OF_QUORUM ? "the cluster has its quorum"
+                                                               : "the quorum is not lost, it comes back by itself",
+                           view_voters_alive(v), view_voters(v)),
+               NULL, -EINVAL);
+}
+
+static uint64_t bytes_of(int64_t fact) {
+        return fact > 0 ? (uint64_t) fact : 0;
+}
+
+void check_room_beside_data(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        uint64_t free_bytes = bytes_of(facts->data_directory.free_bytes), needed = WAL_MARGIN;
+
+        if (h->role == ROLE_LEFT)
+                return;
+
+        needed += e->view->job.from_backup ? e->view->job.backup_bytes : bytes_of(facts->data_directory.used_bytes);
+        if (free_bytes < needed)
+                refuse(finding_add(e, h->address, NULL,
+                                   "the disk of %s has %" PRIu64 " MiB free, %" PRIu64 " MiB are needed",
+                                   facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB),
+                       h, -ENOSPC);
+}
