@@ -62,6 +62,7 @@ static const Key keys[] = {
         { "recover", "BudgetSec", KEY_SECONDS, offsetof(Config, recover_budget_usec), "300", 1, 86400 },
         { "recover", "RetryBudgetSec", KEY_SECONDS, offsetof(Config, retry_budget_usec), "30", 1, 86400 },
         { "scripts", "CopyPaths", KEY_PATHS, offsetof(Config, script_copy_paths), NULL },
+        { "scripts", "WritePaths", KEY_PATHS, offsetof(Config, script_write_paths), NULL },
         { "scripts", "WritableByOthers", KEY_BOOLEAN, offsetof(Config, scripts_writable_by_others), "no" },
         { "install", "TimeoutSec", KEY_SECONDS, offsetof(Config, install_timeout_usec), "10800", 1, SECONDS_MAX },
         { "metrics", "TextfileDirectory", KEY_PATH, offsetof(Config, textfile_directory), CONFIG_TEXTFILE_DIRECTORY },

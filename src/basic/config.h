@@ -28,7 +28,8 @@ typedef struct Config {
         char *etcd_key_file;
         char *data_directory; /* where etcd's data may be, too; NULL: nowhere else */
 
-        char *script_copy_paths; /* separated by spaces: of these the vendor's scripts see copies, beside the usual */
+        char *script_copy_paths;  /* separated by spaces: of these the vendor's scripts see copies, beside the usual */
+        char *script_write_paths; /* the same: these they change on the host itself, and a rollback restores them */
         bool scripts_writable_by_others; /* the vendor's scripts run as root though others can write them */
 
         char *restart;        /* "needed" or "always" */

@@ -9,14 +9,15 @@
 #define JOB_NODES_MAX 16U /* of one job */
 
 #define JOB_KINDS(X)                                                                                                   \
-        X(ADD, add)         /* nodes to the cluster, all of them or none */                                            \
-        X(RESCUE, rescue)   /* a member that has lost its quorum; its one node is itself */                            \
-        X(REPAIR, repair)   /* what the doctor finds; its one node is this host */                                     \
-        X(INSTALL, install) /* run the vendor's installer; its one node is this host */                                \
-        X(GROW, grow)       /* the vendor's page from its first step to its last: installer, add, installer */         \
-        X(REMOVE, remove)   /* a member from the cluster, alive or dead */                                             \
-        X(REPLACE, replace) /* the same, and a new node in its place */                                                \
-        X(BACKUP, backup)   /* of etcd's data; its one node is this host, which keeps it */
+        X(ADD, add)           /* nodes to the cluster, all of them or none */                                          \
+        X(RESCUE, rescue)     /* a member that has lost its quorum; its one node is itself */                          \
+        X(REPAIR, repair)     /* what the doctor finds; its one node is this host */                                   \
+        X(INSTALL, install)   /* run the vendor's installer; its one node is this host */                              \
+        X(GROW, grow)         /* the vendor's page from its first step to its last: installer, add, installer */       \
+        X(REMOVE, remove)     /* a member from the cluster, alive or dead */                                           \
+        X(REPLACE, replace)   /* the same, and a new node in its place */                                              \
+        X(REHEARSE, rehearse) /* an addition, tried without touching the cluster */                                    \
+        X(BACKUP, backup)     /* of etcd's data; its one node is this host, which keeps it */
 
 #define X(NAME, name) JOB_##NAME,
 typedef enum JobKind { JOB_KINDS(X) _JOB_KIND_MAX, _JOB_KIND_INVALID = -22 /* -EINVAL */ } JobKind;
@@ -37,6 +38,7 @@ typedef struct JobTraits {
 
         unsigned nodes_max; /* that are named; 0: it is about this host */
         bool adds;          /* its nodes join the cluster */
+        bool rehearses;     /* with `adds`: they are only tried, and nothing of the job remains */
         bool removes;       /* a member leaves for good: its node or, if it also adds, the option "old" */
         bool queues;        /* it waits for other jobs, instead of being refused */
         bool previews;      /* "dhetcd plan" shows what it would do */
@@ -50,6 +52,11 @@ typedef struct JobTraits {
 
 /* Returns the traits of a job kind; never NULL. */
 const JobTraits *job_traits(JobKind kind);
+
+/* Returns whether the nodes are members once such a job has succeeded. */
+static inline bool job_adds_members(JobKind kind) {
+        return job_traits(kind)->adds && !job_traits(kind)->rehearses;
+}
 
 /* Returns NULL if that kind of job takes no such option. */
 const JobOption *job_find_option(JobKind kind, const char *name);

@@ -7,6 +7,8 @@
  * "peers": [ { "url", "tls": b, "listener": b } ]  →  [ { "url", "error": s|null, "refused": b } ]
  *      With "tls" the member there is asked with this member's peer certificate. Otherwise full-sized packets are sent
  *      over plain TCP; with "listener" a refused connection is tried again, since the listener may be starting.
+ *      An entry with "trust" (PEM) is verified by these certificates too. One with "measure": true sends to the
+ *      listener for up to a second, and is answered with "rate" in bytes a second.
  *      TLS is tried as "etcd_user", which the method fills in from User= of etcd's unit; without it as etcd.
  * "listen": { "address", "connections": n }  →  b
  *      Accepts connections on both ports of etcd, until so many have ended or SURVEY_LISTEN_USEC have passed.
@@ -17,6 +19,8 @@
  *      Each client folder is tried as its owner. "future" replaces the content of files; the method fills it in from
  *      "configure", a request of Configure. The IDs are hexadecimal, and missing if etcd does not tell them.
  *      The stamp changes with the files user and password. A folder whose stamp is in "logins" counts as logged in.
+ *      "scratch": { "addresses": [ADDRESS], "port": n } are the nodes of a rehearsal. They are tried at that port, get
+ *      no login, and their IDs are not told.
  * "etcd": PATH  →  { "version" } or { "error" }
  * "package": true  →  null where there is none, { "endpoints": [URL] } of its client folders, or { "error" }
  * "cnf": true  →  null where there is none, { "nodes": [ { "host", "addresses": [ADDRESS] } ] } of its etcd nodes, or

@@ -41,6 +41,7 @@ typedef struct Args {
         const char *from_snapshot; /* rescue: NULL: this member's own data */
         const char *on, *until;    /* schedule */
         bool check;                /* before scheduling */
+        bool rehearse;             /* the same */
         bool retry;                /* at each date, until it is done */
         bool scheduled;            /* run by dhetcd-scheduled@.service */
         const char *fingerprint;   /* trust */

@@ -11,6 +11,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
+#include "node-names.h"
 #include "pager.h"
 #include "v0/v0.h"
 
@@ -29,7 +30,7 @@ static int verb_complete(int argc, char **argv);
 
 static const Verb own_verbs[] = {
         { "list", 0, 0, verb_list, "list", "List the jobs (this is done without a verb, too)" },
-        { "add", 1, -1, verb_add, "add NODE...", "Add hosts, by address, to the etcd cluster", offer_nodes },
+        { "add", 1, -1, verb_add, "add NODE...", "Add hosts to the etcd cluster", offer_nodes },
         { "cluster", 0, 0, verb_cluster, "cluster", "Show the members of the cluster and their status" },
         { "plan", 1, -1, verb_plan, "plan NODE...",
           "Show what \"add\" would do; also: plan remove NODE, plan replace OLD NEW", offer_for_plan },
@@ -275,9 +276,18 @@ static int run_verb(int argc, char **argv) {
                 return EXIT_USAGE;
         }
         k = options_check(v->name);
-        if (k == EXIT_DONE)
-                k = check_host_for_verb(v->name);
-        return k == EXIT_DONE ? v->run(argc, argv) : k;
+        if (k != EXIT_DONE)
+                return k;
+
+        k = check_host_for_verb(v->name);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = resolve_node_arguments(argv);
+        if (k != EXIT_DONE)
+                return k;
+
+        return v->run(argc, argv);
 }
 
 int main(int argc, char **argv) {

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 executable('dhetcd',
   'client.c', 'dhetcd.c', 'follow.c', 'job-text.c', 'journal-follow.c', 'live.c', 'offers.c', 'options.c', 'output.c',
-  'pager.c', 'password-agent.c', 'table.c', 'v0/v0.c',
+  'node-names.c', 'pager.c', 'password-agent.c', 'rehearsal.c', 'table.c', 'v0/v0.c',
   'report/report-gaps.c', 'report/report-svg.c', 'report/report-tolerance.c', 'report/report.c',
   'verbs/calendar.c', 'verbs/verb-backup.c', 'verbs/verb-cancel.c', 'verbs/verb-cluster.c', 'verbs/verb-cnf.c',
   'verbs/verb-config.c', 'verbs/verb-doctor.c', 'verbs/verb-list.c', 'verbs/verb-plan.c', 'verbs/verb-report.c',

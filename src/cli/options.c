@@ -9,8 +9,8 @@
 #include "command-line.h"
 #include "v0/v0.h"
 
-#define REQUEST "add plan check schedule grow replace" /* what asks for an addition, or would */
-#define FIRST_KEY 0x100                                /* of those without a letter; then by their place in the table */
+#define REQUEST "add plan check rehearse schedule grow replace" /* what asks for an addition, or would */
+#define FIRST_KEY 0x100 /* of those without a letter; then by their place in the table */
 
 static int parse_json_mode(const char *s) {
         args.json = streq(s, "pretty") ? JSON_PRETTY : streq(s, "short") ? JSON_SHORT : JSON_OFF;
@@ -33,10 +33,12 @@ const Option options[] = {
           .request = "require-odd" },
         { "until", REQUEST, "HH:MM", "Where not all nodes are promoted by then, all are rolled back",
           .text = &args.until },
-        { "no-block", "add remove replace rollback recover rescue doctor install grow backup", NULL,
+        { "no-block", "add rehearse remove replace rollback recover rescue doctor install grow backup", NULL,
           "Do not wait for the end of the job; print its id", .clear = &args.block },
         { "on", "schedule", "DATE", "When, as systemd.time(7) has it: \"Sat 02:00\"", .text = &args.on },
         { "retry", "schedule", NULL, "Until it is done, at each such date", .set = &args.retry, .request = "retry" },
+        { "rehearse", "schedule", NULL, "Rehearse the addition first; schedule it only if that succeeds",
+          .set = &args.rehearse },
         { "no-check", "schedule", NULL, "Do not check everything now, too", .clear = &args.check },
         { "force", "rollback", NULL, "Though files were changed since", .set = &args.force },
         { "all", "recover", NULL, "Wait for all that a crash left open", .set = &args.all },

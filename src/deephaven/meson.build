@@ -3,7 +3,7 @@
 deephaven = declare_dependency(
   link_with : static_library('deephaven',
     'authorities.c', 'installer-output.c', 'installer.c', 'package-archive.c',
-    'package-check.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
+    'package-check.c', 'package-config.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
     'tls/member-tls.c', 'tls/package-tls.c', 'tls/planted.c', 'tls/trust.c',
     'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-nodes.c',

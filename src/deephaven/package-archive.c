@@ -181,8 +181,20 @@ static int read_data(struct archive *a, PackageEntry *e, char **reterr) {
         return 0;
 }
 
+/* tar stores the second name of a file as a hard link. Returns the earlier entry that has the content, or NULL. */
+static const PackageEntry *find_original(const PackageArchive *p, struct archive_entry *metadata) {
+        const char *target = archive_entry_hardlink(metadata);
+
+        for (size_t i = 0; target && i < p->n; i++)
+                if (package_entry_is_file(p->entries + i) &&
+                    streq(archive_entry_pathname(p->entries[i].metadata), target))
+                        return p->entries + i;
+        return NULL;
+}
+
 static int read_entry(struct archive *a, struct archive_entry *metadata, PackageArchive *p, size_t *total,
                       char **reterr) {
+        const PackageEntry *original;
         PackageEntry *e, *grown;
         int r;
 
@@ -197,6 +209,13 @@ static int read_entry(struct archive *a, struct archive_entry *metadata, Package
         if (!e->metadata)
                 return -ENOMEM;
 
+        original = find_original(p, metadata);
+        if (original) {
+                archive_entry_set_hardlink(e->metadata, NULL);
+                archive_entry_set_filetype(e->metadata, AE_IFREG);
+                archive_entry_set_size(e->metadata, (int64_t) original->size);
+        }
+
         r = package_check_entry(e->metadata, &e->path, reterr);
         if (r < 0 || archive_entry_filetype(e->metadata) != AE_IFREG)
                 return r;
@@ -205,7 +224,7 @@ static int read_entry(struct archive *a, struct archive_entry *metadata, Package
         *total += (size_t) archive_entry_size(e->metadata);
         if (*total > UNPACKED_MAX)
                 return fail(reterr, -EBADMSG, "it is larger than %u bytes when unpacked", UNPACKED_MAX);
-        return read_data(a, e, reterr);
+        return original ? package_entry_set_data(e, original->data, original->size) : read_data(a, e, reterr);
 }
 
 int package_archive_read(const void *packed, size_t size, PackageArchive **ret, char **reterr) {

@@ -10,6 +10,7 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
+#include "bus/names.h"
 
 #define DEPTH_MAX 16U
 #define NAME_LENGTH_MAX 255U
@@ -67,7 +68,18 @@ static bool is_below_top(const char *path) {
         return strncmp(path, PACKAGE_TOP, n) == 0 && (path[n] == '/' || path[n] == '\0');
 }
 
-/* A link's ".." may only lead it, and not above the top directory. With no entry below a link (package_check_tree())
+/* A script that copies the file of a client may follow a link, and the client's owner can read the result. So in that
+ * half, a link may lead only to where the vendor's own client files are. */
+static int check_absolute_link(const char *path, const char *target, char **reterr) {
+        if (strstr(target, "/.."))
+                return refuse(reterr, path, "is a symbolic link with \"..\" in its absolute target");
+        if (path_is_below(path, PACKAGE_TOP "/client") && !path_is_below(target, DH_SYSCONFIG_DIR) &&
+            !path_is_below(target, "/etc/sysconfig/illumon.d/etcd"))
+                return refuse(reterr, path, "is a symbolic link that leads out of " DH_SYSCONFIG_DIR);
+        return 0;
+}
+
+/* A relative link's ".." may only lead it, and not above the top directory. With no entry below a link (package_check_tree())
  * its own directory is a real one, and so no chain of links gets out. */
 static int check_link(const char *path, const char *target, char **reterr) {
         size_t above = 0; /* directories between the top and the link: what ".." may climb */
@@ -78,7 +90,7 @@ static int check_link(const char *path, const char *target, char **reterr) {
         if (!target || *target == '\0' || !is_plain_ascii(target) || strlen(target) > PATH_LENGTH_MAX)
                 return refuse(reterr, path, "is a symbolic link with no usable target");
         if (*target == '/')
-                return refuse(reterr, path, "is a symbolic link with an absolute target");
+                return check_absolute_link(path, target, reterr);
 
         for (const char *s = target; *s;) {
                 size_t length = strcspn(s, "/");

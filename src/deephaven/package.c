@@ -13,6 +13,7 @@
 #include "clients/package-update.h"
 #include "package-archive.h"
 #include "package-check.h"
+#include "package-config.h"
 #include "deephaven/yaml/config-yaml.h"
 
 #define CLIENT_PREFIX PACKAGE_TOP "/client/"
@@ -55,33 +56,42 @@ static int collect_nodes(const char *initial_cluster, PackageInfo *info, char **
         return 0;
 }
 
-static bool is_config_yaml(const PackageEntry *e) {
-        const char *name = strrchr(e->path, '/');
-
-        return package_entry_is_file(e) && name && streq(name + 1, "config.yaml");
+static void forget_nodes(PackageInfo *info) {
+        strv_free(TAKE_PTR(info->nodes));
+        strv_free(TAKE_PTR(info->names));
 }
 
-/* Takes one config.yaml in; the first decides, the others must agree. *cluster is its initial-cluster. */
-static int take_config(const PackageEntry *e, PackageInfo *info, char **cluster, char **reterr) {
-        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+static bool begins_with(const char *list, const char *start) {
+        size_t n = strlen(start);
+
+        return strncmp(list, start, n) == 0 && (list[n] == ',' || list[n] == '\0');
+}
+
+/* A generator may give each node a list that ends with that node, so one list may be the beginning of another. *cluster is
+ * the longest initial-cluster so far. */
+static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, char **reterr) {
         int r;
 
-        r = config_yaml_parse(e->data, e->size, &c, reterr);
-        if (r >= 0 && c->name)
-                r = strv_append(&info->configured, c->name);
-        if (r < 0 || !c->initial_cluster)
-                return r;
-        if (*cluster) {
-                if (!streq(*cluster, c->initial_cluster) || !streq(info->cluster_id, c->initial_cluster_token))
-                        return fail(reterr, -EBADMSG,
-                                    "initial-cluster or its token differs from that of another config.yaml in it");
+        if (c->name && strv_append(&info->configured, c->name) < 0)
+                return -ENOMEM;
+        if (!c->initial_cluster)
                 return 0;
-        }
 
+        if (*cluster && (!streq(info->cluster_id, c->initial_cluster_token) ||
+                         (!begins_with(*cluster, c->initial_cluster) && !begins_with(c->initial_cluster, *cluster))))
+                return fail(reterr, -EBADMSG,
+                            "initial-cluster or its token differs from that of another config.yaml in it");
+        if (*cluster && begins_with(*cluster, c->initial_cluster))
+                return 0;
+
+        forget_nodes(info);
         r = collect_nodes(c->initial_cluster, info, reterr);
         if (r < 0)
                 return r;
+
+        free(*cluster);
         *cluster = TAKE_PTR(c->initial_cluster);
+        free(info->cluster_id);
         info->cluster_id = TAKE_PTR(c->initial_cluster_token);
         return 0;
 }
@@ -96,11 +106,16 @@ static int collect_configs(const PackageArchive *p, PackageInfo *info, char **re
                 return -ENOMEM;
 
         for (size_t i = 0; i < p->n; i++) {
+                _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
                 int r;
 
-                if (!is_config_yaml(&p->entries[i]))
+                r = package_entry_read_config(p->entries + i, &c);
+                if (r < 0)
+                        return r;
+                if (r == 0)
                         continue;
-                r = take_config(&p->entries[i], info, &cluster, reterr);
+
+                r = take_config(c, info, &cluster, reterr);
                 if (r < 0)
                         return fail_prefix(reterr, r == -ENOMEM ? r : -EBADMSG, "entry '%s'", p->entries[i].path);
         }

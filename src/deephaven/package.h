@@ -6,8 +6,9 @@
  * vendor's own script unpacks it.
  *
  * What we accept (else -EBADMSG, with the entry's name): gzip'd tar of one gzip member with a right checksum; regular
- * files, directories, and relative symlinks that stay inside dh-etcd/; no absolute path, no "..", no hard link, no
- * device, nothing setuid, no setgid file, nothing below a symlink; names in plain ASCII; at most 4,096 entries, 16 MiB
+ * files, directories, relative symlinks that stay inside dh-etcd/, and absolute ones, which in a client's folder must
+ * lead to the vendor's client files; no absolute path, no "..", no device, no hard link but to an earlier file, which
+ * is read as a copy; nothing setuid, no setgid file, nothing below a symlink; names in plain ASCII; at most 4,096 entries, 16 MiB
  * packed, 64 MiB unpacked, depth 16; no entry twice. A "./" in front of dh-etcd/ is fine. */
 
 #include <stdbool.h>
@@ -21,10 +22,10 @@ typedef struct Membership Membership;
 typedef struct PackageArchive PackageArchive;
 
 typedef struct PackageInfo {
-        char **nodes;      /* addresses in the order of initial-cluster of its config.yaml files (which must agree with
-                            * each other); empty where it has no config.yaml */
-        char **names;      /* member names, in the same order */
-        char **configured; /* member names that have a config.yaml of their own in it */
+        char **nodes; /* addresses in the order of the longest initial-cluster of the members' configurations; empty
+                            * where none is recognized, as in a package that has only a template */
+        char **names; /* member names, in the same order */
+        char **configured; /* member names that have a configuration of their own in it */
         char *cluster_id;  /* initial-cluster-token, or NULL */
 } PackageInfo;
 

@@ -33,16 +33,24 @@ typedef struct Clients {
         char ***list;
 } Clients;
 
-/* What is different, or NULL. */
+static bool is_password(const char *name) {
+        return streq(strchr(name, '/'), "/password");
+}
+
+/* What is wrong, or NULL. The packager may adapt, rename or leave out the other files: the gate tries the result. */
 static const char *difference(const Clients *c, const char *name, const PackageEntry *e) {
         _cleanup_close_ int fd = openat(c->fd, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
         char wanted[DIGEST_HEX_SIZE], found[DIGEST_HEX_SIZE];
         struct stat st;
 
+        if (fd < 0 && errno == ENOENT && !is_password(name))
+                return NULL;
         if (fd < 0)
                 return errno == ENOENT ? "is not there" : "cannot be read";
         if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
                 return "is no regular file";
+        if (!is_password(name))
+                return st.st_size == 0 && e->size > 0 ? "is empty" : NULL;
         if ((size_t) st.st_size != e->size || digest_bytes(e->data, e->size, wanted) < 0 ||
             digest_fd(fd, e->size, found) < 0 || !streq(wanted, found))
                 return "is not the one of the package";

@@ -27,6 +27,8 @@ static bool was_member(const Job *j, const json_t *host) {
 }
 
 static json_t *membership_of(const Job *j, const json_t *host, const json_t *members) {
+        if (job_traits(j->kind)->rehearses)
+                return json_boolean(was_member(j, host));
         if (j->state == JOB_SUCCEEDED && members)
                 return json_boolean(json_has_string(members, json_get_string(host, "address")));
         return j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK

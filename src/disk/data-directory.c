@@ -30,6 +30,27 @@ char *data_directory_aside(const char *path, const char *tag) {
         return format("%s.dhetcd-%s", path, tag);
 }
 
+char *data_directory_scratch(const char *path, const char *job) {
+        return format("%s/dhetcd-%s-scratch", path, job);
+}
+
+int data_directory_remove_scratch(const char *path, const char *job, char **reterr) {
+        _cleanup_free_ char *scratch = data_directory_scratch(path, job);
+        _cleanup_close_ int fd = untrusted_path_open(path);
+        char at[PATH_MAX];
+        int r;
+
+        if (!scratch)
+                return -ENOMEM;
+        if (fd < 0 || path_exists(file_at(fd, scratch, at)) <= 0)
+                return 0;
+
+        r = remove_tree(at);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", scratch, strerror(-r));
+        return 0;
+}
+
 static int resolve_data_paths(const char *path, const char *tag, Paths *ret, char **reterr) {
         static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
         struct stat st;

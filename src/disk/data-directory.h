@@ -22,6 +22,10 @@ bool data_directory_runs(const char *path);
 
 char *data_directory_aside(const char *path, const char *tag); /* PATH.dhetcd-TAG, where it goes when it is moved */
 
+/* Returns the folder inside the data directory in which a rehearsal keeps its scratch data. Only that is ever deleted. */
+char *data_directory_scratch(const char *path, const char *job);
+int data_directory_remove_scratch(const char *path, const char *job, char **reterr) _must_check_;
+
 /* Renames the directory to PATH.dhetcd-TAG (durably) and makes an empty one of the same owner and mode in its place.
  * Idempotent by TAG ([A-Za-z0-9._-]): where PATH.dhetcd-TAG exists nothing is moved again. 1 when moved, 0 when there
  * was nothing to move (absent, empty, or moved before). */

@@ -14,7 +14,7 @@
 #include "disk/own-address.h"
 #include "host/reach/try-connect.h"
 #include "request.h"
-#include "script.h"
+#include "host/scripts/script.h"
 
 typedef struct Method {
         const char *name;

@@ -70,12 +70,19 @@ static int restore_data(const Call *c, const char *step, const json_t *note, cha
         DataDirectoryState was = (DataDirectoryState) json_get_integer(note, "state", DATA_DIRECTORY_IN_USE);
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
         const char *path = json_get_string(note, "path");
-        int r = !tag ? -ENOMEM : path ? 0 : fail(reterr, -EBADMSG, "the note of %s's data directory is damaged", step);
+        int r;
 
-        if (r >= 0) {
-                data_fill_forget(path); /* etcd is about to need the room */
-                r = data_directory_move_back(path, tag, was, reterr);
-        }
+        if (!tag)
+                return -ENOMEM;
+        if (!path)
+                return fail(reterr, -EBADMSG, "the note of %s's data directory is damaged", step);
+
+        r = data_directory_remove_scratch(path, c->job, reterr);
+        if (r < 0)
+                return r;
+
+        data_fill_forget(path); /* etcd is about to need the room */
+        r = data_directory_move_back(path, tag, was, reterr);
         CALL_FAILPOINT(c, "moved");
         return r;
 }

@@ -117,6 +117,8 @@ static int find_writable(const Call *c, char ***ret, char **reterr) {
         if (r >= 0 || undoes)
                 r = strv_append(&writable, DHETCD_STATE_DIR);
         if (r >= 0)
+                r = strv_append(&writable, "-/run/systemd/system"); /* for transfer-watch.c */
+        if (r >= 0)
                 r = add_data(&writable, config);
         if (r >= 0 && undoes) {
                 r = add_snapshots(&writable, c, reterr);

@@ -8,6 +8,7 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "disk/roots.h"
@@ -17,7 +18,7 @@
 #define TRIES_MAX 5U /* files that others change in between */
 #define LINKS_MAX 20U
 
-static void stage_done(Stage *s) {
+void stage_done(Stage *s) {
         free(s->snapshot);
         free(s->copies);
         strv_free(s->roots);
@@ -44,7 +45,7 @@ static void read_link(const Stage *s, const char *path, LinkOwner *owner, char r
         ssize_t n = at && lstat(at, &st) >= 0 ? readlink(at, ret, PATH_MAX - 1) : -1;
 
         ret[n > 0 ? n : 0] = '\0';
-        if (n <= 0 || st.st_uid == 0)
+        if (n <= 0 || st.st_uid == 0 || (!strv_covers(s->roots, path) && link_is_of_root(path)))
                 return;
         owner->several = owner->several || (owner->uid != 0 && owner->uid != st.st_uid);
         owner->uid = st.st_uid;

@@ -12,6 +12,8 @@ typedef struct Stage {
         char **roots;   /* without links */
 } Stage;
 
+void stage_done(Stage *s);
+
 /* Works on the copies. Called again where somebody has changed a file of the host meanwhile: on new copies. */
 typedef int (*StageWork)(const Call *c, const Stage *s, char **reterr);
 

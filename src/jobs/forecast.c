@@ -4,8 +4,7 @@
 
 #include "jobs/cluster/cluster.h"
 
-#define RESTART_SECONDS 4U /* stopped, started, rejoined: measured 2 to 4 */
-#define OUTAGE_SECONDS 2U  /* … of which it answers nobody */
+#define OUTAGE_SECONDS 2U /* of a restart, in which the member answers nobody */
 
 static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
         json_t *list = json_array();
@@ -62,7 +61,7 @@ static unsigned seconds_of(Work *w, const Step *s, const StepForecast *f) {
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (is_restarted(s, f, h) && !f->perhaps)
-                        seconds += RESTART_SECONDS;
+                        seconds += FORECAST_RESTART_SECONDS;
         return seconds;
 }
 

@@ -12,6 +12,8 @@
 
 #include "jobs/core/work.h"
 
+#define FORECAST_RESTART_SECONDS 4U /* stopped, started, rejoined: measured 2 to 4 */
+
 json_t *forecast_job(Work *w);
 
 /* Returns the estimated duration of a step in seconds. */

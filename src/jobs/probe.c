@@ -7,6 +7,7 @@
 #include "jobs/checks/check.h"
 #include "jobs/steps/steps.h"
 #include "jobs/view/gather.h"
+#include "resolve.h"
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
 
@@ -126,12 +127,26 @@ static int examine(Work *w, json_t *answer, char **reterr) {
         return 0;
 }
 
+static int resolve(Work *w, const json_t *request, json_t *answer, char **reterr) {
+        char address[ADDRESS_MAX];
+        int r;
+
+        r = resolve_node(w, json_get_string(request, "resolve"), json_is_true(json_object_get(request, "member")),
+                         address, reterr);
+        if (r < 0)
+                return r;
+
+        return json_object_set_new(answer, "address", json_string(address)) < 0 ? -ENOMEM : 0;
+}
+
 static int answer_to(Work *w, const json_t *request, json_t *answer, char **reterr) {
         _cleanup_json_ json_t *cluster = NULL;
         int r;
 
         if (json_is_true(json_object_get(request, "doctor")))
                 return examine(w, answer, reterr);
+        if (json_get_string(request, "resolve"))
+                return resolve(w, request, answer, reterr);
         if (w->request->nodes)
                 return probe_job(w, request, answer);
         r = cluster_status(w, &cluster, reterr);

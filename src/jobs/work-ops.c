@@ -9,6 +9,7 @@
 #include "jobs/install/left-to-do.h"
 #include "jobs/recover/lost-host.h"
 #include "jobs/recover/undo-job.h"
+#include "jobs/rehearse/problems.h"
 #include "jobs/remove/remove.h"
 #include "jobs/steps/verify.h"
 #include "window.h"
@@ -170,6 +171,11 @@ static char *canceled(void *world) {
         return window_canceled(world);
 }
 
+/* A rehearsal ends as the addition would. */
+static bool is_refusal(void *world) {
+        return problems_refuse_addition(world);
+}
+
 static char *advice(void *world) {
         return quorum_advice(world);
 }
@@ -188,4 +194,5 @@ const TxnOps work_ops = {
         .missing = missing,
         .may_begin = may_begin,
         .canceled = canceled,
+        .is_refusal = is_refusal,
 };

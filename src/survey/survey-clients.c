@@ -10,6 +10,7 @@
 #include "bus/names.h"
 #include "bus/survey.h"
 #include "client-folder.h"
+#include "deephaven/clients/membership.h"
 #include "parts.h"
 
 typedef struct Try {
@@ -19,6 +20,7 @@ typedef struct Try {
         char *why;
         uint64_t cluster_id, member_id; /* 0: etcd does not tell this user */
         bool learner;
+        char *scratch_url; /* where a node of a rehearsal answers for this endpoint; else NULL */
 } Try;
 
 typedef struct Folder Folder;
@@ -50,6 +52,7 @@ static Folders *folders_free(Folders *folders) {
         for (size_t i = 0; i < folders->n_tries; i++) {
                 etcd_client_free(folders->tries[i].client);
                 free(folders->tries[i].why);
+                free(folders->tries[i].scratch_url);
         }
         for (size_t i = 0; i < folders->n; i++) {
                 etcd_client_free(folders->items[i].client);
@@ -74,6 +77,21 @@ static bool is_silence(int error) {
         return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ETIMEDOUT;
 }
 
+/* A scratch cluster has no passwords, so it is asked as a learner is. If it serves on another port than the endpoint's,
+ * a firewall before that port says nothing of the real one. */
+static void try_scratch_endpoint(Try *try) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+
+        try->learner = true;
+        try->error = etcd_status(try->client, try->scratch_url, SURVEY_TRY_USEC, &status, &try->why);
+        if (try->error >= 0 && status.leader == 0)
+                try->error = fail(&try->why, -EHOSTDOWN, "the new nodes do not form a cluster: it has no leader");
+        if (is_silence(try->error) && !streq(try->scratch_url, try->url)) {
+                try->client = etcd_client_free(try->client);
+                try->error = 0;
+        }
+}
+
 static void try_endpoint(void *item) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_(etcd_status_done) EtcdStatus status = {};
@@ -82,6 +100,8 @@ static void try_endpoint(void *item) {
 
         if (!try->client)
                 return;
+        if (try->scratch_url)
+                return try_scratch_endpoint(try);
 
         r = etcd_status(try->client, try->url, SURVEY_TRY_USEC, &status, &try->why);
         if (r >= 0) {
@@ -109,6 +129,18 @@ static bool is_skipped(const json_t *input, const char *url) {
         return address_from_url(url, address, &port) >= 0 && json_has_string(json_object_get(input, "skip"), address);
 }
 
+static int find_scratch_url(const json_t *scratch, Try *try) {
+        uint16_t port, scratch_port = (uint16_t) json_get_integer(scratch, "port", DH_ETCD_CLIENT_PORT);
+        char host[HOST_MAX], address[ADDRESS_MAX];
+
+        if (!scratch || host_from_url(try->url, host, &port) < 0 || !name_has_one_address(host, address) ||
+            !json_has_string(json_object_get(scratch, "addresses"), address))
+                return 0;
+
+        try->scratch_url = scratch_port == DH_ETCD_CLIENT_PORT ? strdup(try->url) : address_url(host, scratch_port);
+        return try->scratch_url ? 0 : -ENOMEM;
+}
+
 static int plan_tries(Folders *folders, Folder *folder, const json_t *input, char **reterr) {
         for (const Folder *other = folders->items; other < folder; other++)
                 if (other->files && client_folder_connects_alike(other->files, folder->files)) {
@@ -125,7 +157,12 @@ static int plan_tries(Folders *folders, Folder *folder, const json_t *input, cha
                 if (is_skipped(input, *url))
                         continue;
 
-                r = client_folder_open(folder->files, json_is_true(json_object_get(input, "login")), &try->client,
+                r = find_scratch_url(json_object_get(input, "scratch"), try);
+                if (r < 0)
+                        return r;
+
+                r = client_folder_open(folder->files,
+                                       json_is_true(json_object_get(input, "login")) && !try->scratch_url, &try->client,
                                        reterr);
                 if (r < 0)
                         return r;

@@ -6,9 +6,12 @@
 #include <netdb.h>
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 
 #include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/tls/certificates.h"
 #include "bus/names.h"
 #include "bus/survey.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -16,12 +19,16 @@
 #include "parts.h"
 
 #define PADDING_SIZE 16000U /* more than a jumbo frame, and less than a TLS record */
+#define MEASURE_USEC USEC_PER_SEC
+#define MEASURE_SIZE_MAX (16U * 1024U * 1024U)
 #define RETRY_MSEC 10
 #define CONNECTIONS_MAX (2 * SURVEY_PEERS_MAX)
 
 typedef struct Peer {
-        const char *url;
-        bool listener;
+        const char *url, *trust;
+        bool listener, measure;
+        uint64_t rate;
+        int ca_fd; /* with `trust`: the member's CAs and those */
         EtcdClient *client;
         int error;
         char *why;
@@ -36,6 +43,8 @@ static void peers_done(Peers *peers) {
         for (size_t i = 0; i < peers->n; i++) {
                 etcd_client_free(peers->items[i].client);
                 free(peers->items[i].why);
+                if (peers->items[i].ca_fd >= 0)
+                        close(peers->items[i].ca_fd);
         }
 }
 
@@ -48,6 +57,9 @@ static void select_peers(const json_t *input, bool tls, Peers *ret) {
                         ret->items[ret->n++] = (Peer){
                                 .url = json_get_string(entry, "url") ?: "",
                                 .listener = json_is_true(json_object_get(entry, "listener")),
+                                .measure = json_is_true(json_object_get(entry, "measure")),
+                                .trust = json_get_string(entry, "trust"),
+                                .ca_fd = -EBADF,
                         };
 }
 
@@ -60,8 +72,8 @@ static int try_peers(Peers *peers, void (*try)(void *peer), json_t *answer) {
                 return r;
 
         for (const Peer *peer = peers->items; peer < peers->items + peers->n; peer++) {
-                json_t *one = json_pack("{ss so sb}", "url", peer->url, "error", json_error(peer->error, peer->why),
-                                        "refused", peer->error == -ECONNREFUSED);
+                json_t *one = json_pack("{ss so sb sI}", "url", peer->url, "error", json_error(peer->error, peer->why),
+                                        "refused", peer->error == -ECONNREFUSED, "rate", (json_int_t) peer->rate);
 
                 if (json_array_append_new(list, one) < 0)
                         return -ENOMEM;
@@ -77,6 +89,27 @@ static void ping(void *item) {
         peer->error = etcd_ping_peer(peer->client, peer->url, SURVEY_TRY_USEC, &peer->why);
 }
 
+/* Makes a file with what the member trusts now, and with what it would learn to trust. */
+static int open_future_trust(Peer *peer, const char *ca_file, char ret_path[static FD_PATH_SIZE], char **reterr) {
+        _cleanup_free_ char *present = NULL, *both = NULL;
+        int r;
+
+        r = read_file(ca_file, PEM_SIZE_MAX, /* follow= */ true, &present, NULL);
+        if (r < 0)
+                return fail_to_read(reterr, r, ca_file, PEM_SIZE_MAX);
+
+        both = format("%s\n%s", present, peer->trust);
+        if (!both)
+                return -ENOMEM;
+
+        peer->ca_fd = memfd_create("trust", MFD_CLOEXEC);
+        if (peer->ca_fd < 0)
+                return -errno;
+
+        fd_path(peer->ca_fd, ret_path);
+        return write_all(peer->ca_fd, both, strlen(both));
+}
+
 int survey_peers_by_tls(const json_t *input, json_t *answer, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(peers_done) Peers peers = {};
@@ -89,13 +122,21 @@ int survey_peers_by_tls(const json_t *input, json_t *answer, char **reterr) {
         select_peers(input, /* tls= */ true, &peers);
         for (size_t i = 0; i < peers.n; i++) {
                 /* A member without a peer certificate of its own has auto-tls, with which etcd verifies nobody. */
-                const EtcdOptions options = {
+                EtcdOptions options = {
                         .ca_file = config->peer.trusted_ca_file,
                         .cert_file = config->peer.cert_file,
                         .key_file = config->peer.key_file,
                         .unverified = !config->peer.cert_file,
                         .cancel_fd = -1,
                 };
+                char future[FD_PATH_SIZE];
+
+                if (peers.items[i].trust && options.ca_file) {
+                        r = open_future_trust(peers.items + i, options.ca_file, future, reterr);
+                        if (r < 0)
+                                return r;
+                        options.ca_file = future;
+                }
 
                 r = etcd_client_new(&options, &peers.items[i].client, reterr);
                 if (r < 0)
@@ -191,6 +232,42 @@ static int send_padding(int fd, uint64_t deadline, char **reterr) {
         }
 }
 
+/* Returns how many bytes a second the other host acknowledges, or 0. The connection is reset when it is closed, so that
+ * what is still queued does not occupy a slow link. */
+static uint64_t measure_rate(int fd) {
+        static const uint8_t block[PADDING_SIZE];
+        uint64_t begun = now_boot(), deadline = begun + MEASURE_USEC, sent = 0;
+        int unacknowledged;
+
+        (void) setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){ .l_onoff = 1 }, sizeof(struct linger));
+        while (sent < MEASURE_SIZE_MAX && now_boot() < deadline) {
+                ssize_t n = send(fd, block, sizeof(block), MSG_NOSIGNAL);
+
+                if (n < 0 && errno != EAGAIN)
+                        return 0;
+                if (n > 0)
+                        sent += (uint64_t) n;
+                else
+                        (void) poll(&(struct pollfd){ .fd = fd, .events = POLLOUT }, 1, msec_until(deadline));
+        }
+        if (ioctl(fd, SIOCOUTQ, &unacknowledged) < 0 || (uint64_t) unacknowledged > sent)
+                return 0;
+
+        return (sent - (uint64_t) unacknowledged) * USEC_PER_SEC / (now_boot() - begun + 1);
+}
+
+static int use_connection(Peer *peer, int fd) {
+        int r;
+
+        r = send_padding(fd, now_boot() + SURVEY_TRY_USEC, &peer->why);
+        if (r < 0)
+                return r;
+
+        if (peer->measure && peer->listener)
+                peer->rate = measure_rate(fd);
+        return 0;
+}
+
 static int try_tcp(Peer *peer) {
         uint64_t deadline = now_boot() + SURVEY_TRY_USEC;
 
@@ -198,7 +275,7 @@ static int try_tcp(Peer *peer) {
                 _cleanup_close_ int fd = connect_to(peer->url, now_boot() + SURVEY_TRY_USEC);
 
                 if (fd >= 0)
-                        return send_padding(fd, now_boot() + SURVEY_TRY_USEC, &peer->why);
+                        return use_connection(peer, fd);
                 if (fd != -ECONNREFUSED)
                         return fd;
                 if (!peer->listener || now_boot() >= deadline)

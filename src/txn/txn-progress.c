@@ -116,6 +116,8 @@ bool txn_is_abandoned(const Txn *t, size_t i) {
 TxnState txn_end_in(const Txn *t, size_t i) {
         if (txn_is_abandoned(t, i))
                 return TXN_FAILED;
+        if (t->ops->is_refusal && t->ops->is_refusal(t->world))
+                return TXN_REFUSED;
         return nothing_asked(t) ? TXN_REFUSED : TXN_ROLLED_BACK;
 }
 

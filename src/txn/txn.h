@@ -69,6 +69,9 @@ typedef struct TxnOps {
         int (*may_begin)(void *world, const Step *step, char **reterr);
         /* Why -ECANCELED came, as a sentence that the caller frees; NULL: as the step says. May be NULL. */
         char *(*canceled)(void *world);
+        /* Whether a transaction that goes back ends as refused, although it has begun steps that change something. May
+         * be NULL. */
+        bool (*is_refusal)(void *world);
 } TxnOps;
 
 typedef struct TxnLimits {

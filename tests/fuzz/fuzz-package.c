@@ -61,7 +61,11 @@ static void check_link(const char *path, const char *target) {
 
         for (const char *p = path; *p; p++)
                 depth += *p == '/';
-        MUST(*target != '/');
+        if (*target == '/') {
+                MUST(!strstr(target, "/.."));
+                MUST(!path_is_below(path, "dh-etcd/client") || path_is_below(target, "/etc/sysconfig"));
+                return;
+        }
         for (const char *p = target; *p; p += strcspn(p, "/"), p += *p == '/') {
                 size_t n = strcspn(p, "/");
 

@@ -86,7 +86,7 @@ static void test_clients(void **state) {
                                              "dh-etcd/client/acl-ro/password",
                                              "secret 1",
                                              "dh-etcd/client/acl-ro/a/b",
-                                             "",
+                                             "packed",
                                              "dh-etcd/client/acl-rw/password",
                                              "secret 2",
                                              "dh-etcd/client/acl-rw/.hidden",
@@ -112,12 +112,14 @@ static void test_clients(void **state) {
         put("acl-rw", "password", "secret 2");
 
         put("acl-ro", "password", "secret 1");
-        expect_clients("/acl-ro/a/b is not there");
+        expect_clients(NULL); /* the packager may leave a file out */
         assert_int_equal(mkdir(below, 0700), 0);
         assert_int_equal(mkdir(file, 0700), 0);
         expect_clients("/acl-ro/a/b is no regular file");
         assert_int_equal(rmdir(file), 0);
         put("acl-ro", "a/b", "");
+        expect_clients("/acl-ro/a/b is empty");
+        put("acl-ro", "a/b", "adapted");
         expect_clients(NULL);
 
         put("root", "password", "secret"); /* as before the package came */

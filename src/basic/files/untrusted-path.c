@@ -54,6 +54,23 @@ static int append_component(Resolve *s, const char *name) {
         return 0;
 }
 
+bool link_is_of_root(const char *link) {
+        char path[PATH_MAX];
+        char *slash;
+
+        if (strlen(link) >= sizeof(path))
+                return false;
+        strcpy(path, link);
+        while ((slash = strrchr(path, '/'))) {
+                struct stat st;
+
+                *slash = '\0';
+                if (lstat(*path ? path : "/", &st) < 0 || st.st_uid != 0 || st.st_mode & (S_IWGRP | S_IWOTH))
+                        return false;
+        }
+        return true;
+}
+
 /* The symlink that is the last component of what is resolved. */
 static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
         char target[PATH_MAX], rest[PATH_MAX];
@@ -107,6 +124,8 @@ static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **r
                                 return fail(reterr, -errno, "%s cannot be examined: %s", s.real, strerror(errno));
                         continue;
                 }
+                if (S_ISLNK(st.st_mode) && link_is_of_root(s.real))
+                        st.st_uid = 0;
                 r = s.roots ? check_owner(s.real, &st, reterr) : 0;
                 if (r >= 0 && S_ISLNK(st.st_mode))
                         r = follow_symlink(&s, st.st_uid, reterr);

@@ -12,6 +12,7 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
+#include "cli/rehearsal.h"
 #include "cli/table.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
@@ -98,7 +99,7 @@ static void print_window(uint64_t from, uint64_t window) {
 
 static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
         _cleanup_free_ char *all = strv_join(nodes, ", ");
-        _cleanup_json_ json_t *array = json_array();
+        _cleanup_json_ json_t *array = json_array(), *rehearsal = last_rehearsal(nodes);
 
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *date = time_to_string(dates[i], TIME_DAY);
@@ -111,11 +112,14 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
         if (window > 0)
                 print_window(dates[0], window);
         if (args.json != JSON_OFF) {
-                _cleanup_json_ json_t *v = json_pack("{s:s, s:s, s:O, s:I}", "node", nodes[0], "on", args.on,
-                                                     "dates_usec", array, "window_usec", (json_int_t) window);
+                _cleanup_json_ json_t *v =
+                        json_pack("{s:s, s:s, s:O, s:I, s:O?}", "node", nodes[0], "on", args.on, "dates_usec", array,
+                                  "window_usec", (json_int_t) window, "rehearsal", rehearsal);
 
                 return print_json(v);
         }
+        if (!args.quiet)
+                print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
                 fprintf(stderr,
                         "%s: scheduled%s. A date that is missed is not caught up. To remove it: dhetcd unschedule "
@@ -151,13 +155,30 @@ int verb_schedule(int argc, char **argv) {
         if (n <= 0)
                 return EXIT_FAILED;
         k = args.retry ? EXIT_DONE : fix_date(dates[0]);
-        if (k == EXIT_DONE)
-                k = find_window(dates[0], &window);
-        if (k == EXIT_DONE && args.check)
-                k = plan_job("add", argv + 1, window, PLAN_REFUSAL);
-        if (k == EXIT_DONE)
-                k = request_schedule(argv + 1);
-        return k == EXIT_DONE ? print_dates(argv + 1, dates, (size_t) n, window) : k;
+        if (k != EXIT_DONE)
+                return k;
+
+        k = find_window(dates[0], &window);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = args.rehearse ? rehearse_now(argv + 1) : EXIT_DONE;
+        if (k != EXIT_DONE)
+                return k;
+        if (args.rehearse && now_real() >= dates[0]) {
+                fprintf(stderr, "dhetcd: The date has passed meanwhile; nothing was scheduled\n");
+                return EXIT_FAILED;
+        }
+
+        k = args.check ? plan_job("add", argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
+        if (k != EXIT_DONE)
+                return k;
+
+        k = request_schedule(argv + 1);
+        if (k != EXIT_DONE)
+                return k;
+
+        return print_dates(argv + 1, dates, (size_t) n, window);
 }
 
 /* ---- what there is ---- */

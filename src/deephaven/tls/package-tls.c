@@ -6,7 +6,7 @@
 
 #include "basic/error.h"
 #include "deephaven/package-check.h"
-#include "deephaven/yaml/config-yaml.h"
+#include "deephaven/package-config.h"
 
 #define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define LINKS_MAX 8U
@@ -47,7 +47,7 @@ static PackageEntry *link_target(const PackageArchive *p, const PackageEntry *li
         char path[PATH_MAX];
         size_t n = (size_t) (last_component(link->path) - link->path);
 
-        if (!target || n + strlen(target) >= sizeof(path))
+        if (!target || *target == '/' || n + strlen(target) >= sizeof(path))
                 return NULL;
         for (;;) {
                 if (strncmp(target, "./", 2) == 0)
@@ -129,18 +129,15 @@ static void assign_role(const PackageArchive *p, const PackageEntry *config, con
                 *missing |= role;
 }
 
-static int read_node(const PackageArchive *p, size_t index, PackageTls *t, unsigned *missing, char **reterr) {
-        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+static int read_node(const PackageArchive *p, size_t index, const ConfigYaml *c, PackageTls *t, unsigned *missing,
+                     char **reterr) {
         const PackageEntry *config = p->entries + index;
         PackageNode *node;
         uint16_t port;
         int r;
 
         if (t->n_nodes == NODES_MAX)
-                return fail(reterr, -E2BIG, "it has more than %u files named config.yaml", NODES_MAX);
-        r = config_yaml_parse(config->data, config->size, &c, reterr);
-        if (r < 0)
-                return fail_prefix(reterr, r, "entry '%s'", config->path);
+                return fail(reterr, -E2BIG, "it has the configurations of more than %u members", NODES_MAX);
 
         assign_role(p, config, c->peer.trusted_ca_file, TRUST_PEERS, t, missing);
         assign_role(p, config, c->client.trusted_ca_file, TRUST_USERS, t, missing);
@@ -185,10 +182,14 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, char **reterr) {
                 return -ENOMEM;
 
         for (size_t i = 0; i < p->n; i++) {
+                _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
                 const PackageEntry *e = p->entries + i;
 
-                if (package_entry_is_file(e) && streq(last_component(e->path), "config.yaml")) {
-                        r = read_node(p, i, ret, &missing, reterr);
+                r = package_entry_read_config(e, &config);
+                if (r < 0)
+                        return r;
+                if (r > 0) {
+                        r = read_node(p, i, config, ret, &missing, reterr);
                         if (r < 0)
                                 return r;
                 } else if (is_cacert_name(package_client_file(e)) && is_text(package_entry_follow(p, e))) {
@@ -196,6 +197,9 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, char **reterr) {
                         missing &= ~(unsigned) TRUST_SERVERS;
                 }
         }
+
+        if (ret->n_nodes == 0)
+                missing |= TRUST_PEERS;
 
         for (size_t i = 0; i < p->n; i++) {
                 const PackageEntry *e = p->entries + i;

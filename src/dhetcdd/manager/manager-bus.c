@@ -159,7 +159,7 @@ static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) 
         TxnState state;
         int r;
 
-        if (!job_traits(j->kind)->adds || job_traits(j->kind)->removes)
+        if (!job_adds_members(j->kind) || job_traits(j->kind)->removes)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is a %s, which cannot be rolled back",
                                          j->id, job_traits(j->kind)->name);
         if (j->taken_over_from)
@@ -389,6 +389,7 @@ static const sd_bus_vtable manager_vtable[] = {
         METHOD("StartJob", "sasa{sv}t", ARG(kind) ARG(nodes) ARG(options) ARG(flags), "s", ARG(job), method_start_job),
         METHOD("Probe", "", , "s", ARG(json), manager_method_probe),
         METHOD("Plan", "sasa{sv}t", ARG(kind) ARG(nodes) ARG(options) ARG(flags), "s", ARG(json), manager_method_plan),
+        METHOD("Resolve", "sb", ARG(name) ARG(member), "s", ARG(json), manager_method_resolve),
         METHOD("Examine", "", , "s", ARG(json), manager_method_probe),
         METHOD("Schedule", "asa{sv}tss", ARG(nodes) ARG(options) ARG(flags) ARG(on) ARG(until), "", ,
                manager_method_schedule),

@@ -6,6 +6,7 @@
  * were started. */
 
 #include "basic/error.h"
+#include "basic/node-name.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"
 #include "manager-internal.h"
@@ -14,6 +15,7 @@
 #define AGAIN_USEC (250 * USEC_PER_MSEC)
 #define GATHER_MAX_USEC (10 * USEC_PER_SEC) /* whatever PID 1 says */
 #define ASK_USEC (10 * USEC_PER_SEC)
+#define INSTANCES_MAX 256U
 #define PREFIX "dhetcd-add@"
 #define SUFFIX ".service"
 
@@ -55,13 +57,31 @@ static void sort(char **nodes, uint32_t *ids, size_t n) {
                 }
 }
 
-/* The address in the name of a unit of ours. */
-static char *node_of_unit(const char *unit) {
+/* Returns the address of the node that a unit of ours is about, or its name if the unit has not asked yet. */
+static char *node_of_unit(const Manager *m, const char *unit) {
         size_t n = strlen(unit), prefix = strlen(PREFIX), suffix = strlen(SUFFIX);
+        _cleanup_free_ char *instance = NULL;
 
         if (n <= prefix + suffix || strncmp(unit, PREFIX, prefix) != 0 || !streq(unit + n - suffix, SUFFIX))
                 return NULL;
-        return strndup(unit + prefix, n - prefix - suffix);
+
+        instance = strndup(unit + prefix, n - prefix - suffix);
+        if (!instance)
+                return NULL;
+
+        node_name_from_instance(instance);
+        return strdup(json_get_string(m->instances, instance) ?: instance);
+}
+
+static void remember_instance(Manager *m, const JobRequest *q) {
+        if (!q->gather || !q->instance)
+                return;
+
+        if (!m->instances || json_object_size(m->instances) >= INSTANCES_MAX) {
+                json_decref(m->instances);
+                m->instances = json_object();
+        }
+        (void) json_object_set_new(m->instances, q->instance, json_string(q->nodes[0]));
 }
 
 static bool is_of_open_job(const Manager *m, const char *node) {
@@ -88,7 +108,7 @@ static bool read_units(const Manager *m, const Job *j, uint32_t *ids, char **ret
                 r = sd_bus_message_enter_container(reply, 'a', "(ssssssouso)");
         while (r >= 0 && sd_bus_message_read(reply, "(ssssssouso)", &name, &skip, &skip, &skip, &skip, &skip, &skip,
                                              &id, &type, &skip) > 0) {
-                _cleanup_free_ char *node = streq(type, "start") ? node_of_unit(name) : NULL;
+                _cleanup_free_ char *node = streq(type, "start") ? node_of_unit(m, name) : NULL;
 
                 if (!node)
                         continue;
@@ -145,6 +165,7 @@ int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, c
         Job *j = gathering_job(m);
         int r = 0;
 
+        remember_instance(m, q);
         if (!q->gather || !j || j->uid != uid || !json_equal(j->options, q->options) ||
             strv_length(j->nodes) + strv_length(q->nodes) > JOB_NODES_MAX)
                 return 0;

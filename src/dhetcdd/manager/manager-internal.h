@@ -43,6 +43,7 @@ struct Manager {
         sd_event_source *dispatch_source; /* deferred: dispatch() never runs inside a method call */
         sd_event_source *wait_source;     /* when the next waiting job has waited too long */
         sd_event_source *prune_source;    /* when pruning continues */
+        json_t *instances;                /* { NAME: ADDRESS } of the units dhetcd-add@NAME that have asked */
         sd_event_source *gather_source;   /* when the job that others may join is begun */
         sd_event_source *save_source;     /* when to write again what the disk did not take */
 };
@@ -90,6 +91,7 @@ typedef struct JobRequest {
         json_t *options; /* complete: what was not said comes from the configuration */
         char **warnings; /* of the configuration */
         bool wait;       /* for jobs that are there */
+        char *instance;  /* with `gather`: the name in the asking unit, if that is not the address */
         bool gather;     /* others that ask at the same time may join */
 } JobRequest;
 void job_request_done(JobRequest *q);
@@ -137,6 +139,7 @@ int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, c
 /* manager-probe.c */
 int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error); /* Examine, too */
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error);
+int manager_method_resolve(sd_bus_message *message, void *userdata, sd_bus_error *error);
 void probes_free(Probe *first);
 
 /* manager-takeover.c */

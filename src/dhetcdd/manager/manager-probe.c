@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Probe, Plan and Examine: read-only questions that need etcd and other hosts, which this daemon does not speak to.
+/* Probe, Plan, Examine and Resolve: read-only questions that need etcd and other hosts, which this daemon does not speak to.
  * A transient unit with a worker does, in a sandbox that lets it write nothing but its own runtime directory; it
  * sends its answer, one line of JSON, through a pipe. */
 
 #include <fcntl.h>
 
 #include "basic/error.h"
+#include "basic/node-name.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"
 #include "manager-internal.h"
@@ -153,6 +154,29 @@ int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *
         r = polkit_check(m->polkit, message, POLKIT_INSPECT, NULL, manager_method_probe, m, error);
         if (r <= 0)
                 return r < 0 ? r : 1;
+        return request ? begin_probe(m, message, request, error) : -ENOMEM;
+}
+
+int manager_method_resolve(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_json_ json_t *request = NULL;
+        Manager *m = userdata;
+        const char *name;
+        int member, r;
+
+        r = polkit_check(m->polkit, message, POLKIT_INSPECT, NULL, manager_method_resolve, m, error);
+        if (r <= 0)
+                return r < 0 ? r : 1;
+
+        r = sd_bus_message_rewind(message, true);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read(message, "sb", &name, &member);
+        if (r < 0)
+                return r;
+        if (!node_name_is_valid(name))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not a valid name", SHORT(name));
+
+        request = json_pack("{ss sb}", "resolve", name, "member", member);
         return request ? begin_probe(m, message, request, error) : -ENOMEM;
 }
 

@@ -5,6 +5,7 @@
  */
 
 #include "basic/error.h"
+#include "basic/node-name.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "bus/names.h"
@@ -55,6 +56,7 @@ int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error
 void job_request_done(JobRequest *q) {
         strv_free(q->nodes);
         strv_free(q->warnings);
+        free(q->instance);
         json_decref(q->options);
         *q = (JobRequest){};
 }
@@ -68,7 +70,8 @@ static int check_node(const char *node, char **nodes, char **reterr) {
                         "'%s' can be no other host's address; name the address of the host that shall become a node",
                         SHORT(node));
         if (r < 0)
-                return fail(reterr, -EINVAL, "'%s' is not an IP address; use for example 10.128.1.150", SHORT(node));
+                return fail(reterr, -EINVAL, "'%s' is not an IP address%s; use for example 10.128.1.150", SHORT(node),
+                            node_name_is_valid(node) ? "" : " or a host name");
         if (strv_contains(nodes, node))
                 return fail(reterr, -EINVAL, "%s is named twice", node);
         r = address_is_local(node);
@@ -88,6 +91,10 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
 
         r = sd_bus_message_enter_container(message, 'a', "s");
         while (r >= 0 && (r = sd_bus_message_read_basic(message, 's', &node)) > 0) {
+                char address[ADDRESS_MAX];
+
+                if (address_canonical(node, address))
+                        node = address;
                 if (strv_length(q->nodes) >= max)
                         return fail(reterr, -EINVAL, "More than %u nodes in one job; name fewer", max);
                 r = check_node(node, q->nodes, reterr);
@@ -292,7 +299,9 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
                 return r;
         q->wait = job_traits(q->kind)->queues && !json_is_false(json_object_get(q->options, "wait"));
         q->gather = json_is_true(json_object_get(q->options, "gather"));
+        q->instance = copy_or_null(json_get_string(q->options, "instance"));
         (void) json_object_del(q->options, "gather");
+        (void) json_object_del(q->options, "instance");
         return v0_take_policy(q->options, strv_length(q->nodes), reterr);
 }
 

@@ -79,7 +79,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
         case TXN_SUCCEEDED:
                 text = success_summary(m, j) ?: format("%s: %s", nodes ?: "nodes", success_text(m, j));
                 manager_end_rescued(m, j);
-                if (job_traits(j->kind)->adds)
+                if (job_adds_members(j->kind))
                         manager_end_schedules(m, j->nodes);
                 return manager_end_job(m, j, JOB_SUCCEEDED, text ?: job_traits(j->kind)->job_did);
         case TXN_ROLLED_BACK:
@@ -341,6 +341,7 @@ Manager *manager_free(Manager *m) {
         sd_event_source_unref(m->wait_source);
         sd_event_source_unref(m->prune_source);
         sd_event_source_unref(m->gather_source);
+        json_decref(m->instances);
         sd_event_source_unref(m->save_source);
         polkit_free(m->polkit);
         job_queue_done(&m->queue);

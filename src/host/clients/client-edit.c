@@ -339,7 +339,7 @@ static int set_text(json_t *object, const char *key, const char *text) {
         return value && json_object_set_new(object, key, value) < 0 ? -ENOMEM : 0;
 }
 
-int clients_preview(const Call *c, const json_t *request, json_t **ret, char **reterr) {
+int clients_preview(const Call *c, const Stage *s, const json_t *request, json_t **ret, char **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_json_ json_t *all = json_object();
         _cleanup_(update_done) Update u = {};
@@ -350,7 +350,7 @@ int clients_preview(const Call *c, const json_t *request, json_t **ret, char **r
         r = update_prepare(c, request, &u, reterr);
         if (r < 0)
                 return r;
-        r = client_folders_read(/* s= */ NULL, &folders, reterr);
+        r = client_folders_read(s, &folders, reterr);
         if (r < 0)
                 return r;
 

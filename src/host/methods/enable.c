@@ -1,18 +1,106 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Enable: the vendor's script installs, enables and starts the dh-etcd unit of a new node. systemd must see what it
- * writes, so it works on the host itself; what it may change there is the unit's files. */
+ * writes, so it works on the host itself. There it may change the unit's files and etcd's configuration. */
 
+#include "basic/error.h"
+#include "basic/string-util.h"
 #include "bus/names.h"
-#include "host/script.h"
+#include "deephaven/unpacked.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "host/scripts/script.h"
+#include "host/scripts/transfer-watch.h"
 #include "host/unit-files.h"
 
-int enable_run(const Call *c, json_t **ret, char **reterr) {
-        static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
-        int r = unit_files_begin(c, reterr);
+#define SCRIPT "enable"
 
+/* The step's own snapshot has the unit's usual files in /etc/systemd/system. Debian 11 has a /lib of its own. */
+static char *const elsewhere[] = {
+        (char *) DH_ETCD_DIR,
+        (char *) "/etc/systemd/system/default.target.wants/" DH_ETCD_UNIT,
+        (char *) "/usr/lib/systemd/system/" DH_ETCD_UNIT,
+        (char *) "/usr/lib/systemd/system/" DH_ETCD_UNIT ".d",
+        (char *) "/lib/systemd/system/" DH_ETCD_UNIT,
+        (char *) "/lib/systemd/system/" DH_ETCD_UNIT ".d",
+        NULL,
+};
+
+/* Returns a sentence on the files that etcd cannot read, or NULL. Caller frees. */
+static char *find_unreadable(const Call *c) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_strv_ char **list = NULL;
+
+        if (!c->admin.has_etcd || config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
+                return NULL;
+
+        const char *const paths[] = { DH_ETCD_CONFIG,
+                                      config->client.cert_file,
+                                      config->client.key_file,
+                                      config->client.trusted_ca_file,
+                                      config->peer.cert_file,
+                                      config->peer.key_file,
+                                      config->peer.trusted_ca_file };
+        for (size_t i = 0; i < ELEMENTSOF(paths) && !list; i++)
+                if (paths[i] && unpacked_check_readable(paths[i], "/etc", c->admin.etcd_uid, &list) < 0)
+                        return NULL;
+        return list ? strv_join(list, "; ") : NULL;
+}
+
+static int explain_failure(const Call *c, int error, const char *why, char **reterr) {
+        _cleanup_free_ char *unreadable = find_unreadable(c);
+
+        if (unreadable)
+                return fail(reterr, error, "%s; %s", unreadable, error_text(why, error));
+        return fail(reterr, error, "%s", error_text(why, error));
+}
+
+static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
+        static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
+        const Script script = { .name = SCRIPT,
+                                .argv = argv,
+                                .writable = "/etc/systemd/system",
+                                .elsewhere = elsewhere,
+                                .timed_out = &watch->stalled };
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = script_run(c, &script, &why);
         if (r >= 0)
-                r = script_run(c, &(Script){ .name = "enable", .argv = argv, .writable = "/etc/systemd/system" },
-                               reterr);
-        return r < 0 ? r : unit_files_end(c, reterr);
+                return 0;
+        if (!transfer_goes_on(watch))
+                return explain_failure(c, r, why, reterr);
+
+        call_event(c, EVENT_WARNING, LOG_NOTICE,
+                   "The vendor's script has stopped waiting for etcd, which is still receiving its data. The job waits "
+                   "on");
+        return transfer_wait(watch, reterr);
+}
+
+int enable_run(const Call *c, json_t **ret, char **reterr) {
+        uint64_t stall_timeout = (uint64_t) json_get_integer(c->request, "stall_timeout", (json_int_t) call_timeout(c));
+        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, SCRIPT);
+        _cleanup_(transfer_watch_done) TransferWatch watch = {};
+        int r;
+
+        if (!unit)
+                return -ENOMEM;
+
+        r = unit_files_begin(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = transfer_watch_begin(c, unit, stall_timeout, &watch, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_script(c, &watch, reterr);
+        transfer_watch_done(&watch);
+        if (r < 0)
+                return r;
+
+        r = transfer_restore_timeout(c, reterr);
+        if (r < 0)
+                return r;
+
+        return unit_files_end(c, reterr);
 }

@@ -11,7 +11,7 @@
 #include "bus/names.h"
 #include "host/edit-config.h"
 #include "host/request.h"
-#include "host/script.h"
+#include "host/scripts/script.h"
 #include "deephaven/clients/package-update.h"
 #include "deephaven/tls/planted.h"
 #include "host/clients/client-edit.h"

@@ -11,6 +11,8 @@
 #include "disk/roots.h"
 #include "host/places.h"
 #include "host/request.h"
+#include "host/scripts/elsewhere.h"
+#include "host/scripts/transfer-watch.h"
 #include "host/stage.h"
 #include "host/stop.h"
 #include "host/unit-files.h"
@@ -53,14 +55,28 @@ static int start_etcd(const Call *c, char **reterr) {
 static int undo_files(const Call *c, char **reterr) {
         _cleanup_free_ char *dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
         _cleanup_strv_ char **made = NULL, **kept = NULL;
-        int r = unit_files_end_all(c, reterr), changed = 0;
+        int r, changed = 0;
 
-        if (r >= 0)
-                r = dir ? snapshot_list(dir, /* made= */ true, &made, reterr) : -ENOMEM;
+        if (!dir)
+                return -ENOMEM;
+
+        r = unit_files_end_all(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = elsewhere_end_all(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = snapshot_list(dir, /* made= */ true, &made, reterr);
+        if (r < 0)
+                return r;
+
         STRV_FOREACH (path, made) {
-                if (r >= 0)
-                        r = snapshot_undo(*path, &kept, reterr);
-                changed += r > 0 ? r : 0;
+                r = snapshot_undo(*path, &kept, reterr);
+                if (r < 0)
+                        break;
+                changed += r;
         }
         stage_log_kept(c, kept);
         return r < 0 ? r : changed;
@@ -157,6 +173,9 @@ int undo_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_free_ char *first = NULL;
         int r = stop_calls(c, reterr);
 
+        if (r < 0)
+                return r;
+        r = transfer_restore_timeout(c, reterr);
         if (r < 0)
                 return r;
         r = first_snapshot(c, &first, reterr);

@@ -5,87 +5,93 @@
  * what this cluster has of its own. */
 
 #include "basic/error.h"
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
+#include "host/clients/client-future.h"
 #include "host/clients/client-keep.h"
 #include "host/clients/member-trust.h"
 #include "host/edit-config.h"
 #include "host/request.h"
-#include "host/script.h"
+#include "host/scripts/script.h"
 #include "host/settings/settings.h"
 #include "deephaven/package.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
 
 static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, char **reterr) {
-        _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir);
+        _cleanup_free_ char *package = call_package_path(c);
         static const char program[] = DH_CONFIG_PACKAGER;
         const char *const argv[] = { program, "etcd", action, number, NULL };
 
-        if (!folder)
+        if (!package)
                 return -ENOMEM;
-        return script_run(c, &(Script){ .name = action, .argv = argv, .directory = folder, .stage = stage }, reterr);
+        return script_run(c, &(Script){ .name = action, .argv = argv, .package = package, .stage = stage }, reterr);
 }
 
-/* What etcd itself could not read. */
-static int check_etcd_files(const Call *c, const Stage *s, char ***list, char **reterr) {
-        static const char config_path[] = DH_ETCD_CONFIG;
+/* Whether etcd may read these files is not known yet: the script that enables it may give them to etcd. */
+static int check_files_of_config(const Stage *s, const ConfigYaml *config, char **reterr) {
+        const char *const paths[] = { config->client.cert_file, config->client.key_file, config->client.trusted_ca_file,
+                                      config->peer.cert_file,   config->peer.key_file,   config->peer.trusted_ca_file };
+
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
+                _cleanup_free_ char *copy = NULL;
+                int r;
+
+                if (!paths[i])
+                        continue;
+
+                r = stage_path(s, paths[i], &copy, reterr);
+                if (r == -EXDEV && path_exists(paths[i]) > 0) /* the host's own, such as a company's CA */
+                        continue;
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int check_etcd_files(const Stage *s, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *path = NULL;
         int r;
 
-        r = stage_path(s, config_path, &path, reterr);
-        if (r >= 0)
-                r = config_yaml_read(path, &config, reterr);
-        if (r >= 0 && c->admin.has_etcd) {
-                const char *const paths[] = { config_path,
-                                              config->client.cert_file,
-                                              config->client.key_file,
-                                              config->client.trusted_ca_file,
-                                              config->peer.cert_file,
-                                              config->peer.key_file,
-                                              config->peer.trusted_ca_file };
+        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
+        if (r < 0)
+                return r;
 
-                for (size_t i = 0; i < ELEMENTSOF(paths) && r >= 0; i++) {
-                        _cleanup_free_ char *copy = NULL, *top = NULL;
+        r = config_yaml_read(path, &config, reterr);
+        if (r < 0)
+                return r;
 
-                        if (!paths[i])
-                                continue;
-                        r = stage_path(s, paths[i], &copy, reterr);
-                        if (r < 0)
-                                return r;
-                        /* What is above the root is the host's own. */
-                        STRV_FOREACH (root, s->roots)
-                                if (!top && strncmp(copy + strlen(s->copies), *root, strlen(*root)) == 0)
-                                        top = format("%s%s", s->copies, *root);
-                        r = top ? unpacked_check_readable(copy, top, c->admin.etcd_uid, list) : -ENOMEM;
-                }
-        }
-        return r;
+        return check_files_of_config(s, config, reterr);
 }
 
-static int check_unpacked(const Call *c, const Stage *s, const char *package, char **reterr) {
-        _cleanup_free_ char *clients = NULL, *text = NULL, *why = NULL;
+static int check_unpacked(const Stage *s, const char *package, char **reterr) {
+        _cleanup_free_ char *clients = NULL, *text = NULL;
         _cleanup_strv_ char **list = NULL;
         int r;
 
-        r = stage_path(s, DH_CLIENT_DIR, &clients, &why);
-        if (r >= 0)
-                r = unpacked_check_clients(package, clients, &list, &why);
-        if (r >= 0)
-                r = check_etcd_files(c, s, &list, &why);
-        if (r >= 0 && !list)
-                return 0;
-        text = r < 0 ? NULL : strv_join(list, "; ");
-        return fail(reterr, r < 0 ? r : -EUCLEAN, "the vendor's scripts ended without an error, but %s",
-                    text ?: error_text(why, r));
+        r = stage_path(s, DH_CLIENT_DIR, &clients, reterr);
+        if (r < 0)
+                return r;
+
+        r = unpacked_check_clients(package, clients, &list, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_etcd_files(s, reterr);
+        if (r < 0 || !list)
+                return r;
+
+        text = strv_join(list, "; ");
+        return text ? fail(reterr, -EUCLEAN, "%s", text) : -ENOMEM;
 }
 
 static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
         _cleanup_(membership_done) Membership membership = {};
         _cleanup_(kept_clients_done) KeptClients kept = {};
-        _cleanup_free_ char *package = call_package_path(c);
+        _cleanup_free_ char *package = call_package_path(c), *why = NULL;
         int r;
 
         if (!package)
@@ -106,9 +112,9 @@ static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         r = run_packager(c, stage, "unpackage-client", NULL, reterr);
         if (r < 0)
                 return r;
-        r = check_unpacked(c, stage, package, reterr);
+        r = check_unpacked(stage, package, &why);
         if (r < 0)
-                return r;
+                return fail(reterr, r, "the vendor's scripts ended without an error, but %s", error_text(why, r));
 
         r = clients_put_back(stage, &kept, reterr);
         if (r < 0)
@@ -119,7 +125,11 @@ static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         r = member_trust_members(stage, &membership, reterr);
         if (r < 0)
                 return r;
-        return edit_config(stage, json_object_get(c->request, "values"), reterr);
+        r = edit_config(stage, json_object_get(c->request, "values"), reterr);
+        if (r < 0)
+                return r;
+
+        return json_is_true(json_object_get(c->request, "rehearsal")) ? clients_future_keep(c, stage, reterr) : 0;
 }
 
 int unpack_run(const Call *c, json_t **ret, char **reterr) {

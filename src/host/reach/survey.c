@@ -10,12 +10,13 @@
 #include "bus/names.h"
 #include "bus/unit-state.h"
 #include "host/clients/client-edit.h"
+#include "host/clients/client-future.h"
 #include "host/command.h"
 #include "host/method.h"
 
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
 
-static int add_future_files(const Call *c, json_t *request, char **reterr) {
+static int add_future_files(const Call *c, const Stage *kept, json_t *request, char **reterr) {
         json_t *clients = json_object_get(request, "clients"), *future;
         const json_t *configure = json_object_get(request, "configure");
         int r;
@@ -29,7 +30,7 @@ static int add_future_files(const Call *c, json_t *request, char **reterr) {
         if (!c->job)
                 return fail(reterr, -EINVAL, "\"configure\" needs a job");
 
-        r = clients_preview(c, configure, &future, reterr);
+        r = clients_preview(c, kept, configure, &future, reterr);
         if (r < 0)
                 return r;
 
@@ -60,6 +61,7 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
         _cleanup_json_ json_t *request = json_deep_copy(c->request);
         Command command = { "survey", "Which clients and peers work", argv, UNIT_TIMEOUT, .network = true };
+        _cleanup_(stage_done) Stage kept = {};
         int r;
 
         if (!output || !request)
@@ -67,7 +69,15 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
         if (!json_object_get(request, "peers") && !json_object_get(request, "clients"))
                 return fail(reterr, -EINVAL, "the request has neither \"peers\" nor \"clients\"");
 
-        r = add_future_files(c, request, reterr);
+        r = c->job ? clients_future_open(c, &kept, reterr) : 0;
+        if (r < 0)
+                return r;
+        if (r > 0) {
+                command.copies = kept.copies;
+                command.roots = kept.roots;
+        }
+
+        r = add_future_files(c, r > 0 ? &kept : NULL, request, reterr);
         if (r < 0)
                 return r;
 

@@ -2,21 +2,27 @@
 
 /* Page, step 6: enable_dh_etcd_systemd.sh on the new node. */
 
+#include "start.h"
+
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
 
-static int start_apply(void *world, char **reterr) {
-        Work *w = world;
+/* etcd is ready only once it has its data. As long as that arrives, the time for the transfer counts. */
+int start_node(Work *w, Host *node, char **reterr) {
+        const Config *config = w->config;
 
-        return host_change(work_node(w)->client, HOST_METHOD(Enable), w->job, w->step->name, json_object(),
-                           w->config->step_timeout_usec, reterr);
+        return host_change(node->client, HOST_METHOD(Enable), w->job, w->step->name,
+                           json_pack("{sI}", "stall_timeout", (json_int_t) config->step_timeout_usec),
+                           config->step_timeout_usec + config->sync_timeout_usec, reterr);
 }
 
-/* Checks once that the unit is active and enabled, and that etcd answers as the learner that was added. */
-static int check_started(Work *w, Host *new, char **reterr) {
-        _cleanup_(etcd_status_done) EtcdStatus status = {};
+static int start_apply(void *world, char **reterr) {
+        return start_node(world, work_node(world), reterr);
+}
+
+int start_check_unit(Work *w, Host *new, char **reterr) {
         int r;
 
         r = describe_host(w, new, reterr);
@@ -28,6 +34,17 @@ static int check_started(Work *w, Host *new, char **reterr) {
         if (!streq(new->facts.unit.unit_file_state, "enabled"))
                 return fail(reterr, -EUCLEAN, "%s: %s is not enabled, it would not start at boot", new->address,
                             DH_ETCD_UNIT);
+        return 0;
+}
+
+/* Checks once that the unit runs, and that etcd answers as the learner that was added. */
+static int check_started(Work *w, Host *new, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        int r;
+
+        r = start_check_unit(w, new, reterr);
+        if (r < 0)
+                return r;
 
         r = etcd_status(w->etcd, new->client_url, ETCD_TIMEOUT, &status, reterr);
         if (r < 0)

@@ -50,6 +50,8 @@ static int unpack_on_host(Work *w, Host *h, char **reterr) {
 
         if (!request)
                 return -ENOMEM;
+        if (job_traits(w->request->kind)->rehearses && json_object_set_new(request, "rehearsal", json_true()) < 0)
+                return -ENOMEM;
         r = nodes_add_to_request(w, NODES_DURING_JOB, request);
         if (r < 0)
                 return r;

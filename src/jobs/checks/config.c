@@ -125,7 +125,7 @@ static Finding *compare_cluster_id(Examiner *e, const ViewMember *m, const HostF
         if (!streq(facts->cluster_id, expected))
                 return finding_add(e, m->address, NULL, "%s is of cluster '%s', not '%s'", DH_ETCD_LATEST,
                                    facts->cluster_id ?: "", expected);
-        if (token && !streq(token, expected))
+        if (token && !streq(token, expected) && !(e->view->scratch && m->learner))
                 return finding_add(e, m->address, NULL, "%s: initial-cluster-token: %s, but %s leads to %s",
                                    DH_ETCD_CONFIG, token, DH_ETCD_LATEST, expected ?: "nothing");
         return NULL;

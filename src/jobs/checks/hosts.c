@@ -127,15 +127,12 @@ void check_admin_differs(Examiner *e, const ViewHost *h) {
         if (!there->name || !reference)
                 return;
         here = &reference->admin;
-        if (streq(there->name, here->name) && there->uid == here->uid && there->gid == here->gid)
+        if (streq(there->name, here->name)) /* each host may have its own IDs: nothing passes them on */
                 return;
 
-        f = finding_add(e, h->address, NULL, "%s (%u:%u) there, %s (%u:%u) on %s", there->name, there->uid, there->gid,
-                        here->name, here->uid, here->gid, reference->address);
-        finding_command(f, h->address, "id %s # give it the same ids on every host", shell_word(there->name, "USER"));
-        finding_message(
-                f, "%s: DH_ADMIN_USER is %s (%u:%u) there, but %s (%u:%u) on %s; it must be the same on every node",
-                h->address, there->name, there->uid, there->gid, here->name, here->uid, here->gid, reference->address);
+        f = finding_add(e, h->address, NULL, "DH_ADMIN_USER is %s there, but %s on %s", there->name, here->name,
+                        reference->address);
+        finding_command(f, h->address, "bash -xc 'source %s' # shows where the name comes from", DH_USERS_FILE);
 }
 
 /* ---- jobs ---- */

@@ -100,7 +100,7 @@ const Check checks[] = {
           "A host's clock is wrong", .host = check_clock },
         { "admin-user-unset",     "error",   { R, _, _, _, _, _, _, _, W, _, R }, -ENODATA,
           "DH_ADMIN_USER is not known", .host = check_admin_unset },
-        { "admin-user-differs",   "error",   { R, _, _, _, _, _, _, _, W, _, _ }, -EUCLEAN,
+        { "admin-user-differs",   "error",   { W, _, _, _, _, _, _, _, W, _, _ }, -EUCLEAN,
           "DH_ADMIN_USER is not the same on every host", .host = check_admin_differs },
         { "unit-masked",          "error",   { R, _, _, _, _, _, R, _, _, _, R }, -EPERM,
           "etcd cannot be started", .host = check_unit_masked },

@@ -46,7 +46,17 @@ static bool decides_about(const json_t *job, const char *address) {
 
         if (removes(job, address))
                 return streq(json_get_string(job, "state"), "succeeded");
-        return kind >= 0 && job_traits(kind)->adds && json_has_string(json_object_get(job, "nodes"), address);
+        return kind >= 0 && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address);
+}
+
+static bool has_removed(const json_t *job, const char *address) {
+        return removes(job, address) && streq(json_get_string(job, "state"), "succeeded");
+}
+
+bool address_was_removed(const char *address) {
+        _cleanup_json_ json_t *job = newest_job(has_removed, address);
+
+        return job;
 }
 
 static bool was_removed(const CnfNode *node) {

@@ -39,3 +39,6 @@ char *find_installer_dir(void);
 
 /* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
 char *cnf_command(const char *verb, const char *dir, char *const *hosts);
+
+/* Returns whether a job of this host has ever taken that node out of the cluster. */
+bool address_was_removed(const char *address);

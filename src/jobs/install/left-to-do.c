@@ -58,7 +58,7 @@ static bool changed_members(Work *w) {
                 return is_reverted(w) || replace_removed_dead(w);
         if (request->kind == JOB_RESCUE)
                 return true;
-        return !w->present && (job_traits(request->kind)->adds || job_traits(request->kind)->removes);
+        return !w->present && (job_adds_members(request->kind) || job_traits(request->kind)->removes);
 }
 
 /* ---- cluster.cnf ---- */

@@ -32,7 +32,13 @@ static int check_parity(Work *w, char **reterr) {
         return 0;
 }
 
-static int examine_cluster(Work *w, View *v, char **reterr) {
+/* Unless all findings are wanted, the view is judged three times as it grows, so that a cause is reported without its
+ * consequences: a member that is dead before the silence of its host, and a host that is off before its closed ports. */
+static int judge_so_far(Work *w, const View *v, bool all, char **reterr) {
+        return all ? 0 : judge_refusals(w, v, MOMENT_PREFLIGHT, reterr);
+}
+
+static int examine_cluster(Work *w, View *v, bool all, char **reterr) {
         int r;
 
         r = view_query_members(w, v);
@@ -44,7 +50,7 @@ static int examine_cluster(Work *w, View *v, char **reterr) {
                 return r;
 
         view_set_job(v, w);
-        r = judge_refusals(w, v, MOMENT_PREFLIGHT, reterr);
+        r = judge_so_far(w, v, all, reterr);
         if (r < 0)
                 return r;
 
@@ -72,7 +78,7 @@ static int find_cluster_id(Work *w, const HostFacts *own, char **reterr) {
         return w->roster.cluster_id ? 0 : -ENOMEM;
 }
 
-static int examine_hosts(Work *w, View *v, char **reterr) {
+static int examine_hosts(Work *w, View *v, bool all, char **reterr) {
         int r;
 
         view_set_job(v, w);
@@ -91,7 +97,7 @@ static int examine_hosts(Work *w, View *v, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return judge_refusals(w, v, MOMENT_PREFLIGHT, reterr);
+        return judge_so_far(w, v, all, reterr);
 }
 
 static bool a_listener_refused(const View *v) {
@@ -102,50 +108,43 @@ static bool a_listener_refused(const View *v) {
         return false;
 }
 
-static int examine_paths_and_data(Work *w, View *v, char **reterr) {
+static int examine_paths_and_data(Work *w, View *v, SurveyFlags flags) {
         int r;
 
-        r = view_gather_survey(w, SURVEY_NEW_NODES, v);
+        r = view_gather_survey(w, flags, v);
         if (r < 0)
                 return r;
 
         /* On a busy host the listener may have started too late, or ended too early. */
         if (a_listener_refused(v) && judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "node-unreachable")) {
-                r = view_gather_survey(w, SURVEY_NEW_NODES, v);
+                r = view_gather_survey(w, flags, v);
                 if (r < 0)
                         return r;
         }
 
-        r = view_compare_data(w, v);
-        if (r < 0)
-                return r;
-
-        return judge(w, v, MOMENT_PREFLIGHT, reterr);
+        return view_compare_data(w, v);
 }
 
-/* The view is judged three times as it grows, so that a cause is reported without its consequences: a member that is
- * dead before the silence of its host, and a host that is off before its closed ports. */
-int preflight_probe(Work *w, char **reterr) {
+static int gather(Work *w, View *v, bool all, char **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
-        _cleanup_(view_done) View v = {};
         int r;
 
         r = preflight_open(w, &own, reterr);
         if (r < 0)
                 return r;
 
-        r = view_list_members(w, &own, /* need_quorum= */ true, &v, reterr);
+        r = view_list_members(w, &own, /* need_quorum= */ true, v, reterr);
         if (r < 0)
                 return r;
 
-        r = preflight_plan_roster(w, &own, &v, reterr);
+        r = preflight_plan_roster(w, &own, v, reterr);
         if (r < 0 || w->present)
                 return r;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 host_client_connect(h->client); /* ssh logs in while etcd is checked */
 
-        r = examine_cluster(w, &v, reterr);
+        r = examine_cluster(w, v, all, reterr);
         if (r < 0)
                 return r;
 
@@ -153,7 +152,7 @@ int preflight_probe(Work *w, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = examine_hosts(w, &v, reterr);
+        r = examine_hosts(w, v, all, reterr);
         if (r < 0)
                 return r;
 
@@ -161,7 +160,22 @@ int preflight_probe(Work *w, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = examine_paths_and_data(w, &v, reterr);
+        return examine_paths_and_data(w, v, SURVEY_NEW_NODES | (all ? SURVEY_LINK_SPEED : 0));
+}
+
+int preflight_gather_all(Work *w, View *v, char **reterr) {
+        return gather(w, v, /* all= */ true, reterr);
+}
+
+int preflight_probe(Work *w, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        r = gather(w, &v, /* all= */ false, reterr);
+        if (r < 0 || w->present)
+                return r;
+
+        r = judge(w, &v, MOMENT_PREFLIGHT, reterr);
         if (r < 0)
                 return r;
 

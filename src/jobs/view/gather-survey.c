@@ -28,16 +28,45 @@ static bool listens(const View *v, const ViewHost *h) {
         return has_not_started(v, h) && h->facts.answer && (!h->facts.lock.job || streq(h->facts.lock.job, v->job.id));
 }
 
-static int add_peer(json_t *peers, const char *url, bool tls, bool listener) {
-        json_t *peer = json_pack("{ss sb sb}", "url", url, "tls", (int) tls, "listener", (int) listener);
-
+static int add_peer(json_t *peers, json_t *peer) {
         return json_array_append_new(peers, peer) < 0 ? -ENOMEM : 0;
 }
 
-static int add_port_of_new_node(json_t *peers, const View *v, const ViewHost *node, uint16_t port) {
+static bool is_in_scratch_cluster(const View *v, const char *address) {
+        const ViewHost *h = view_host(v, address);
+
+        return v->scratch && h && h->role == ROLE_JOINING;
+}
+
+/* In a rehearsal no member is restarted, so none accepts a new CA yet. A member then tries the new node with the trust
+ * that it would have. The new node tries only the way to the member, and its certificate at its own port. */
+static int add_member_as_peer(json_t *peers, const View *v, const ViewHost *from, const ViewMember *to) {
+        const char *trust = v->scratch ? v->scratch->peer_trust : NULL;
+        bool from_scratch = is_in_scratch_cluster(v, from->address), to_scratch = is_in_scratch_cluster(v, to->address);
+        bool tls = !has_not_started(v, from) && !(trust && from_scratch && !to_scratch);
+
+        if (streq(to->address, from->address) && !from_scratch)
+                return 0;
+
+        return add_peer(peers, json_pack("{ss sb sb ss*}", "url", to->peer_url, "tls", (int) tls, "listener", 0,
+                                         "trust", to_scratch && !from_scratch ? trust : NULL));
+}
+
+static int add_port_of_new_node(json_t *peers, const View *v, const ViewHost *node, uint16_t port, bool measure) {
         _cleanup_free_ char *url = address_url(node->address, port);
 
-        return url ? add_peer(peers, url, /* tls= */ false, listens(v, node)) : -ENOMEM;
+        return add_peer(peers, json_pack("{ss sb sb sb}", "url", url, "tls", 0, "listener", (int) listens(v, node),
+                                         "measure", (int) measure));
+}
+
+static bool tries_client_ports(const Survey *s, const ViewHost *h) {
+        return h->this_host || (s->flags & SURVEY_CLIENT_PORTS);
+}
+
+static bool measures_speed(const Survey *s, const ViewHost *h) {
+        const ViewMember *m = view_member_at(s->view, h->address);
+
+        return (s->flags & SURVEY_LINK_SPEED) && m && m->id == s->view->cluster.leader;
 }
 
 static bool is_peer(const Survey *s, const ViewHost *h) {
@@ -54,10 +83,10 @@ static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
         int r;
 
         FOREACH_VIEW_MEMBER (m, v) {
-                if (!is_peer(s, from) || !runs(m) || streq(m->address, from->address))
+                if (!is_peer(s, from) || !runs(m))
                         continue;
 
-                r = add_peer(peers, m->peer_url, /* tls= */ !has_not_started(v, from), /* listener= */ false);
+                r = add_member_as_peer(peers, v, from, m);
                 if (r < 0)
                         return r;
         }
@@ -66,11 +95,14 @@ static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
                 if (!(s->flags & SURVEY_NEW_NODES) || node == from || !has_not_started(v, node))
                         continue;
 
-                r = is_peer(s, from) ? add_port_of_new_node(peers, v, node, DH_ETCD_PEER_PORT) : 0;
+                r = is_peer(s, from) ? add_port_of_new_node(peers, v, node, DH_ETCD_PEER_PORT, measures_speed(s, from))
+                                     : 0;
                 if (r < 0)
                         return r;
 
-                r = from->this_host ? add_port_of_new_node(peers, v, node, DH_ETCD_CLIENT_PORT) : 0;
+                r = tries_client_ports(s, from)
+                            ? add_port_of_new_node(peers, v, node, DH_ETCD_CLIENT_PORT, /* measure= */ false)
+                            : 0;
                 if (r < 0)
                         return r;
         }
@@ -78,28 +110,48 @@ static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
 }
 
 static json_t *listener_request(const Survey *s, const ViewHost *node) {
-        int connections = 1; /* to the client port */
+        int connections = 0;
 
         if (!(s->flags & SURVEY_NEW_NODES) || !listens(s->view, node))
                 return NULL;
 
         FOREACH_VIEW_HOST (h, s->view)
-                connections += h != node && is_peer(s, h);
+                if (h != node && h->facts.answer)
+                        connections += is_peer(s, h) + tries_client_ports(s, h);
         return json_pack("{ss si}", "address", node->address, "connections", connections);
 }
 
+static json_t *scratch_request(const View *v) {
+        json_t *addresses;
+
+        if (!v->scratch)
+                return NULL;
+
+        addresses = json_array();
+        FOREACH_VIEW_HOST (h, v)
+                if (is_in_scratch_cluster(v, h->address))
+                        (void) json_array_append_new(addresses, json_string(h->address));
+        return json_pack("{so si}", "addresses", addresses, "port", (int) v->scratch->client_port);
+}
+
+static bool would_refuse(const View *v, const ViewMember *m, const ViewHost *from) {
+        return is_in_scratch_cluster(v, from->address) && !m->learner && v->scratch->members_refuse_clients;
+}
+
 /* Clients do not try endpoints that are known not to answer: other checks report those members. */
-static json_t *clients_request(const View *v, json_t *logins) {
+static json_t *clients_request(const View *v, const ViewHost *from, json_t *logins) {
         _cleanup_json_ json_t *skip = json_array();
 
         FOREACH_VIEW_MEMBER (m, v)
-                if (!member_answers(m) && member_address(m) && json_array_append_new(skip, json_string(m->address)) < 0)
+                if ((!member_answers(m) || would_refuse(v, m, from)) && member_address(m) &&
+                    json_array_append_new(skip, json_string(m->address)) < 0)
                         return NULL;
         FOREACH_VIEW_HOST (h, v)
                 if (has_not_started(v, h) && json_array_append_new(skip, json_string(h->address)) < 0)
                         return NULL;
 
-        return json_pack("{sO sb sO*}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM, "logins", logins);
+        return json_pack("{sO sb sO* so*}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM, "logins",
+                         logins, "scratch", scratch_request(v));
 }
 
 /* A new node has no unit yet. The vendor's script will make it the same one as on the members. */
@@ -116,7 +168,8 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
 static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost *host, json_t **ret) {
         _cleanup_json_ json_t *peers = json_array(), *configure = NULL;
         bool vendor_files = s->flags & SURVEY_VENDOR_FILES,
-             new_node = (s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host);
+             new_node = is_in_scratch_cluster(s->view, host->address) ||
+                        ((s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host));
         int r;
 
         r = list_peers(s, host, peers);
@@ -130,7 +183,7 @@ static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost 
         }
 
         *ret = json_pack("{sO so so* ss* sO* ss* sb sb}", "peers", peers, "clients",
-                         clients_request(s->view, s->flags & SURVEY_KNOWN_LOGINS ? h->logins : NULL), "listen",
+                         clients_request(s->view, host, s->flags & SURVEY_KNOWN_LOGINS ? h->logins : NULL), "listen",
                          listener_request(s, host), "etcd", new_node ? etcd_program(s->view, host) : NULL, "configure",
                          configure, "job", configure ? w->job : NULL, "package", (int) vendor_files, "cnf",
                          (int) vendor_files);

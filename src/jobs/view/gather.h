@@ -64,6 +64,9 @@ typedef enum SurveyFlags {
         SURVEY_WAITING_NODES = 1 << 3, /* also the client folders of nodes whose etcd has not started */
         SURVEY_KNOWN_LOGINS =
                 1 << 4, /* a folder that has logged in before does so again only if its files have changed */
+        /* With SURVEY_NEW_NODES: */
+        SURVEY_LINK_SPEED = 1 << 5,   /* the leader's host measures how fast it sends to each of them */
+        SURVEY_CLIENT_PORTS = 1 << 6, /* every host tries their client port */
 } SurveyFlags;
 
 /* Has all hosts of the view that answered try their client folders and their peers, at once. Replaces an earlier

@@ -82,6 +82,7 @@ int view_survey_read(json_t *answer, ViewSurvey *ret) {
                         .url = json_get_string(one, "url") ?: "?",
                         .error = json_get_string(one, "error"),
                         .refused = is_set(one, "refused"),
+                        .rate = (uint64_t) json_get_integer(one, "rate", 0),
                 };
         }
         for (; ret->n_clients < n_clients; ret->n_clients++) {

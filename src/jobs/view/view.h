@@ -98,6 +98,7 @@ typedef struct ViewClient {
 typedef struct ViewPeer {
         const char *url, *error;
         bool refused;
+        uint64_t rate; /* bytes a second; 0: not measured */
 } ViewPeer;
 
 typedef struct ViewSurvey {
@@ -136,12 +137,20 @@ typedef struct ViewHost {
         ViewSurvey survey;
 } ViewHost;
 
+/* In a rehearsal the new nodes run as a cluster of their own, and stand in the view as learners. */
+typedef struct ViewScratch {
+        uint16_t client_port;
+        const char *peer_trust;      /* PEM: what the members would learn to trust by their restart; NULL: nothing */
+        bool members_refuse_clients; /* the same holds for the certificates of the new nodes' clients */
+} ViewScratch;
+
 typedef struct View {
         uint64_t now; /* CLOCK_REALTIME */
         ViewCluster cluster;
         ViewHost *hosts;
         size_t n_hosts;
-        char *installer_dir; /* the folder of the vendor's installer; NULL: not known */
+        const ViewScratch *scratch; /* NULL: the new nodes run in no scratch cluster */
+        char *installer_dir;        /* the folder of the vendor's installer; NULL: not known */
         struct {
                 const char *id;                /* NULL: no job */
                 const char *vendor_cluster_id; /* NULL: each host's own counts */

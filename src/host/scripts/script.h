@@ -5,14 +5,16 @@
  * of their own, dhetcd-exec-JOB-STEP-SCRIPT.service, in which only what they are for, and the vendor's own
  * logs, can be written. A link of another account leads them to nothing else. */
 
-#include "stage.h"
+#include "host/stage.h"
 
 typedef struct Script {
         const char *name; /* "generate", …: of the unit, and in messages */
         const char *const *argv;
-        const char *directory; /* it works there, and may write there; NULL: in an empty one */
-        const Stage *stage;    /* it sees the copies in place of the host's configuration */
-        const char *writable;  /* without a stage: the directory of the host that it changes; else NULL */
+        const char *package;    /* the file is in its working directory, for every account; NULL: that is empty */
+        const Stage *stage;     /* it sees the copies in place of the host's configuration */
+        const char *writable;   /* a folder of the host that it may write, as its caller undoes that; may be NULL */
+        char *const *elsewhere; /* what it may change on the host itself beside WritePaths=; see elsewhere.h */
+        const bool *timed_out;  /* is set by a caller that stops the script's unit for being late; may be NULL */
 } Script;
 
 /* Runs the script. Returns 0 if it succeeded. */

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The layout of the package's server half is not documented, so a member's configuration is known by its content. */
+
+#include "package-archive.h"
+#include "yaml/config-yaml.h"
+
+/* Returns 1 and the configuration if the entry is one, else 0. A template, whose URLs are placeholders, is none. */
+int package_entry_read_config(const PackageEntry *e, ConfigYaml **ret) _must_check_;

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "client-future.h"
+
+#include <glob.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/string-util.h"
+#include "bus/names.h"
+#include "disk/roots.h"
+#include "host/request.h"
+#include "txn/snapshot.h"
+
+/* It has passwords, and goes with the package. */
+static char *future_path(const Call *c) {
+        return format("%s/" PACKAGE_FOLDER "/future", c->dir);
+}
+
+static int keep_copies(const Call *c, const Stage *s, char **reterr) {
+        _cleanup_free_ char *future = future_path(c), *copies = realpath(s->copies, NULL), *unfinished = NULL,
+                            *inside = NULL;
+        int r;
+
+        if (!future || !copies)
+                return -ENOMEM;
+        unfinished = format("%s.new", future);
+        inside = format("%s.new%s", future, copies);
+        if (!unfinished || !inside)
+                return -ENOMEM;
+
+        r = remove_tree(future);
+        RET_GATHER(r, remove_tree(unfinished));
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", future, strerror(-r));
+
+        r = snapshot_copy_now((char *const[]){ copies, NULL }, unfinished, reterr);
+        if (r < 0)
+                return r;
+        if (rename(inside, future) < 0)
+                return fail(reterr, -errno, "%s cannot be made: %s", future, strerror(errno));
+        return 0;
+}
+
+/* Makes the copy of a path what the host has there, which may be nothing. */
+static int reset_copy(const Stage *s, const char *path, char **reterr) {
+        _cleanup_free_ char *copy = NULL;
+        int r;
+
+        r = stage_path(s, path, &copy, NULL);
+        if (r == -ENOENT || r == -EXDEV)
+                return 0;
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be followed: %s", SHORT(path), strerror(-r));
+
+        r = remove_tree(copy);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", copy, strerror(-r));
+
+        return snapshot_copy_now((char *const[]){ copy + strlen(s->copies), NULL }, s->copies, reterr);
+}
+
+/* Client folders may share files through links. A link into etcd's own configuration is left to follow that. */
+static int reset_link_targets(const Stage *s, char **reterr) {
+        _cleanup_free_ char *clients = NULL, *etcd = NULL;
+        _cleanup_(globfree) glob_t found = {};
+
+        if (stage_path(s, DH_CLIENT_DIR, &clients, NULL) < 0 || glob(DH_CLIENT_DIR "/*/*", 0, NULL, &found) != 0)
+                return 0;
+        (void) (stage_path(s, DH_ETCD_DIR, &etcd, NULL) < 0);
+
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+                _cleanup_free_ char *target = NULL;
+                int r;
+
+                if (stage_path(s, found.gl_pathv[i], &target, NULL) < 0 || path_is_below(target, clients) ||
+                    path_is_below(clients, target) || (etcd && path_is_below(target, etcd)))
+                        continue;
+
+                r = reset_copy(s, found.gl_pathv[i], reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int clients_future_keep(const Call *c, const Stage *s, char **reterr) {
+        int r;
+
+        r = keep_copies(c, s, reterr);
+        if (r < 0)
+                return r;
+
+        r = reset_copy(s, DH_CLIENT_DIR, reterr);
+        if (r < 0)
+                return r;
+
+        r = reset_link_targets(s, reterr);
+        if (r < 0)
+                return r;
+
+        return reset_copy(s, DH_PACKAGE, reterr);
+}
+
+int clients_future_open(const Call *c, Stage *ret, char **reterr) {
+        int r;
+
+        ret->copies = future_path(c);
+        if (!ret->copies)
+                return -ENOMEM;
+        if (path_exists(ret->copies) <= 0)
+                return 0;
+
+        r = host_roots(&ret->roots, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
+}

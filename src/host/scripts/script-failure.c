@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "script-failure.h"
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/string-util.h"
+#include "bus/journal.h"
+
+#define READ_ONLY "Read-only file system"
+#define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"
+#define DROP_IN_FOLDER "/etc/dhetcd/dhetcd.conf.d"
+#define LINES_MAX 50U
+#define LATE_LINES_ROUNDS 10U /* of 50 ms: the journal may get the last lines after systemd has seen the end */
+
+/* Returns the last line in which the script complains of a read-only file system, or NULL. Caller frees. */
+static char *find_complaint(const char *unit) {
+        for (unsigned round = 0; round < LATE_LINES_ROUNDS; round++) {
+                _cleanup_strv_ char **lines = NULL;
+                size_t earlier;
+
+                (void) nanosleep(&(struct timespec){ .tv_nsec = 50000000 }, NULL);
+                if (journal_read_output(unit, LINES_MAX, &lines, &earlier) < 0 || !lines)
+                        continue;
+
+                for (size_t i = strv_length(lines); i > 0; i--)
+                        if (strstr(lines[i - 1], READ_ONLY))
+                                return strdup(lines[i - 1]);
+                return NULL;
+        }
+        return NULL;
+}
+
+/* Returns the last absolute path in a line, but for the script's own at its start; NULL if there is none. */
+static char *last_path(const char *line) {
+        const char *found = NULL;
+
+        for (const char *p = line + 1; *p; p++)
+                if (*p == '/' && !strchr(PATH_CHARACTERS, p[-1]))
+                        found = p;
+        if (!found)
+                return NULL;
+
+        return strndup(found, strspn(found, PATH_CHARACTERS));
+}
+
+/* Many programs keep their files in these folders, so a snapshot of a whole one would be large, or out of date. */
+static bool is_shared_folder(const char *path) {
+        static const char *const shared[] = { "/var/cache", "/var/lib",   "/var/log",   "/var/opt",
+                                              "/var/spool", "/usr/bin",   "/usr/lib",   "/usr/lib64",
+                                              "/usr/sbin",  "/usr/share", "/usr/local", "/usr/lib/systemd/system" };
+
+        for (size_t i = 0; i < ELEMENTSOF(shared); i++)
+                if (streq(path, shared[i]))
+                        return true;
+        return !strchr(path + 1, '/');
+}
+
+/* Returns what to name in WritePaths=: the folder of the path, since its next file is likely to be there too. */
+static char *path_to_allow(const char *path) {
+        _cleanup_free_ char *folder = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+
+        if (!folder || is_shared_folder(folder))
+                return strdup(path);
+        return TAKE_PTR(folder);
+}
+
+/* Returns a sentence with the setting that lets the script write, or NULL if that is not the cause. Caller frees. */
+static char *advise_on_paths(const Config *config, const char *unit) {
+        _cleanup_free_ char *line = find_complaint(unit), *path = NULL, *allowed = NULL;
+        const char *present = config->script_write_paths ?: "";
+
+        if (!line)
+                return NULL;
+
+        path = last_path(line);
+        allowed = path ? path_to_allow(path) : NULL;
+        if (!allowed)
+                return strdup("It met a read-only file system. Name what it needs to write in WritePaths= of the "
+                              "section [scripts] in /etc/dhetcd/dhetcd.conf, on every node");
+
+        return format("It could not write %s, since scripts see a read-only file system. WritePaths= allows that, with "
+                      "a snapshot for the rollback; CopyPaths= would discard the changes. Run on every node: "
+                      "mkdir -p " DROP_IN_FOLDER " && printf '[scripts]\\nWritePaths=%s%s%s\\n' >" DROP_IN_FOLDER
+                      "/write-paths.conf",
+                      path, present, *present ? " " : "", allowed);
+}
+
+int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
+                           const char *result, int status, char **reterr) {
+        _cleanup_free_ char *advice = NULL;
+
+        if (status == SCRIPT_EXIT_NAMESPACE)
+                return fail(reterr, -EREMOTEIO,
+                            "the vendor's script \"%s\" was not run, since systemd could not set up its sandbox. See "
+                            "there, if need be after \"systemd-analyze log-level debug\" and another try: "
+                            "journalctl -u 'dhetcd-exec-*'",
+                            script);
+
+        advice = advise_on_paths(config, unit);
+        return fail(reterr, -EREMOTEIO,
+                    "the vendor's script \"%s\" failed (%s, status %d). What it said: journalctl DHETCD_JOB=%s%s%s",
+                    script, result, status, c->job, advice ? ". " : "", advice ?: "");
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Why a vendor's script has failed. What a script prints may be secret, and everybody may read a job's texts: of its
+ * output, only the path that it could not write goes into a message. */
+
+#include "basic/config.h"
+#include "host/method.h"
+
+#define SCRIPT_EXIT_NAMESPACE 226 /* as in systemd.exec(5) */
+
+/* Sets *reterr, and returns -EREMOTEIO. `result` and `status` are those of the script's unit. */
+int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
+                           const char *result, int status, char **reterr);

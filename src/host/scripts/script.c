@@ -1,0 +1,310 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "script.h"
+
+#include <sys/stat.h>
+
+#include "basic/config.h"
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/string-util.h"
+#include "bus/names.h"
+#include "bus/unit-properties.h"
+#include "bus/unit-run.h"
+#include "bus/unit-state.h"
+#include "disk/roots.h"
+#include "elsewhere.h"
+#include "host/request.h"
+#include "script-failure.h"
+#include "txn/snapshot.h"
+#include "deephaven/package.h"
+#include "deephaven/vendor-scripts.h"
+
+#define LOGS "-/var/log/deephaven"
+#define JOB_GRACE (15 * USEC_PER_SEC) /* systemd ends the script by itself; this is for a systemd that does not */
+#define STOP_TIMEOUT (10 * USEC_PER_SEC)
+#define EXIT_EXEC 203                   /* as in systemd.exec(5) */
+#define WORKING_DIRECTORY "/tmp/dhetcd" /* in the private /tmp of the script */
+
+/* ---- the guard ---- */
+
+/* The number of the file system that this process sees in the place of etcd's data, or "0". Caller frees. */
+static char *data_root_device(void) {
+        struct stat st = {};
+
+        (void) stat(DH_ETCD_DATA_ROOT, &st);
+        return format("%ju", (uintmax_t) st.st_dev);
+}
+
+int script_exec(const char *live_device, char *const *argv) {
+        _cleanup_free_ char *device = data_root_device();
+
+        if (!device || streq(device, live_device))
+                return SCRIPT_EXIT_NAMESPACE;
+        execv(argv[0], argv);
+        fprintf(stderr, "%s cannot be run: %m\n", argv[0]);
+        return EXIT_EXEC;
+}
+
+/* ---- the unit ---- */
+
+/* The copy of each root in the root's place; not of the unit's files, to which somebody's link could lead a script. */
+static void add_copies(UnitProperties *p, const char *copies, char *const *roots) {
+        STRV_FOREACH (root, roots) {
+                _cleanup_free_ char *copy = format("%s%s", copies, *root);
+
+                if (!copy)
+                        RET_GATHER(p->error, -ENOMEM);
+                else if (!strv_contains(host_unit_files, *root) && path_exists(copy) > 0)
+                        unit_property(p, "BindPaths", "a(ssbt)", 1, copy, *root, 0, (uint64_t) 0);
+        }
+}
+
+/* What a script sees beside the host's own files. */
+typedef struct Surroundings {
+        char *work, *copies;
+        char **copied;    /* the paths of CopyPaths= */
+        char **elsewhere; /* see elsewhere.h */
+        char **writable;
+} Surroundings;
+
+static void surroundings_done(Surroundings *around) {
+        free(around->work);
+        free(around->copies);
+        strv_free(around->copied);
+        strv_free(around->elsewhere);
+        strv_free(around->writable);
+}
+
+static int script_unit_message(const Call *c, const Script *s, const char *unit, const Surroundings *around,
+                               sd_bus_message **ret) {
+        _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
+                            *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device();
+        const char *identifier = strrchr(s->argv[0], '/') + 1;
+        UnitProperties p;
+        int r;
+
+        if (!title || !user || !device)
+                return -ENOMEM;
+        r = unit_properties_open(c->bus, unit, title, &p);
+        if (r < 0)
+                return r;
+        unit_property(&p, "Type", "s", "oneshot");
+        unit_property_command(&p, (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
+                              s->argv);
+        unit_property(&p, "AddRef", "b", 1);
+        unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c));
+        unit_property(&p, "SyslogIdentifier", "s", identifier);
+        /* The script may go on as another account, which could not enter dhetcd's own folders. */
+        unit_property(&p, "BindPaths", "a(ssbt)", 1, around->work, WORKING_DIRECTORY, 0, (uint64_t) 0);
+        unit_property(&p, "WorkingDirectory", "s", WORKING_DIRECTORY);
+        /* What a root shell of an operator has, and DH_ADMIN_USER as "source dh_users" sets it. */
+        unit_property(&p, "Environment", "as", 4, user, "HOME=/root", "USER=root", "LOGNAME=root");
+        unit_property_writable(&p, around->writable);
+        add_copies(&p, around->copies, around->copied);
+        if (s->stage)
+                add_copies(&p, around->copies, s->stage->roots);
+        /* etcd's data is none of its business. */
+        unit_property(&p, "TemporaryFileSystem", "a(ss)", 1, DH_ETCD_DATA_ROOT, "mode=0755");
+        unit_property_step_fields(&p, c->job, c->step, c->address, unit);
+        return unit_properties_close(&p, ret);
+}
+
+/* ---- its surroundings ---- */
+
+static int split(const char *paths, char ***ret) {
+        _cleanup_free_ char *copy = strdup(paths ?: "");
+        char *saved = NULL;
+
+        if (!copy)
+                return -ENOMEM;
+
+        for (char *word = strtok_r(copy, " ", &saved); word; word = strtok_r(NULL, " ", &saved))
+                if (strv_append(ret, word) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+/* The copies of CopyPaths= are discarded with the others. An earlier script of the same call may have made some. */
+static int make_more_copies(const Config *config, Surroundings *around, char **reterr) {
+        _cleanup_strv_ char **missing = NULL;
+        int r;
+
+        r = split(config->script_copy_paths, &around->copied);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (path, around->copied) {
+                _cleanup_free_ char *copy = format("%s%s", around->copies, *path);
+
+                if (!copy)
+                        return -ENOMEM;
+                if (path_exists(copy) <= 0 && strv_append(&missing, *path) < 0)
+                        return -ENOMEM;
+        }
+        return missing ? snapshot_copy_now(missing, around->copies, reterr) : 0;
+}
+
+static int find_writable(const Script *s, const Config *config, Surroundings *around, char **reterr) {
+        _cleanup_strv_ char **paths = NULL;
+        int r;
+
+        r = split(config->script_write_paths, &paths);
+        if (r < 0)
+                return r;
+        STRV_FOREACH (path, s->elsewhere)
+                if (strv_append(&paths, *path) < 0)
+                        return -ENOMEM;
+
+        STRV_FOREACH (path, paths) {
+                if (s->stage && strv_covers(s->stage->roots, *path))
+                        continue;
+
+                r = elsewhere_add(&around->elsewhere, *path, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (strv_append(&around->writable, LOGS) < 0 ||
+            (s->writable && strv_append(&around->writable, s->writable) < 0))
+                return -ENOMEM;
+
+        return elsewhere_folders(around->elsewhere, &around->writable);
+}
+
+static int copy_package(const char *package, const char *folder, char **reterr) {
+        _cleanup_free_ char *path = format("%s/" PACKAGE_NAME, folder), *data = NULL;
+        size_t size;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+
+        r = read_file(package, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
+        if (r < 0)
+                return fail_to_read(reterr, r, package, PACKAGE_SIZE_MAX);
+
+        r = write_file_durable(path, data, size, 0644, (uid_t) -1, (gid_t) -1);
+        explicit_bzero(data, size);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
+        return 0;
+}
+
+/* The folder is like the /tmp in which the vendor's page has the scripts run. On the host only root can reach it. */
+static int make_work_folder(const Script *s, const char *path, char **reterr) {
+        int r;
+
+        r = remove_tree(path);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r));
+        if (mkdir(path, 0700) < 0 || chmod(path, 01777) < 0)
+                return fail(reterr, -errno, "%s cannot be made: %s", path, strerror(errno));
+
+        return s->package ? copy_package(s->package, path, reterr) : 0;
+}
+
+static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, char **reterr) {
+        int r;
+
+        around->work = format("%s/" WORK_FOLDER, c->dir);
+        around->copies = format("%s/" COPIES_FOLDER, c->dir);
+        if (!around->work || !around->copies)
+                return -ENOMEM;
+
+        r = make_work_folder(s, around->work, reterr);
+        if (r < 0)
+                return r;
+
+        r = make_more_copies(config, around, reterr);
+        if (r < 0)
+                return r;
+
+        r = find_writable(s, config, around, reterr);
+        if (r < 0)
+                return r;
+
+        return around->elsewhere ? elsewhere_begin(c, around->elsewhere, reterr) : 0;
+}
+
+/* ---- all of it ---- */
+
+static void call_on_script_unit(const Call *c, const char *method, const char *unit) {
+        (void) sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method, NULL, NULL, "s",
+                                  unit);
+}
+
+static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
+                     char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        const char *result;
+        int r;
+
+        r = unit_read_state(c->bus, unit, &state, reterr);
+        if (r < 0)
+                return r;
+        if (streq(job_result, "done") && streq(state.result, "success"))
+                return 0;
+
+        result = streq(state.result, "success") ? job_result : state.result;
+        if (s->timed_out && *s->timed_out)
+                result = "timeout";
+        return script_explain_failure(c, config, s->name, unit, result ?: "unknown", state.exec_main_status, reterr);
+}
+
+static int run_unit(const Call *c, const Script *s, const Config *config, const char *unit, const Surroundings *around,
+                    char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        _cleanup_free_ char *result = NULL, *why = NULL;
+        int r;
+
+        r = script_unit_message(c, s, unit, around, &m);
+        if (r < 0)
+                return fail(reterr, r, "script \"%s\" was not run: %s", s->name, strerror(-r));
+
+        r = unit_run(c->bus, m, unit, call_timeout(c) + JOB_GRACE, &result, &why);
+        if (!result)
+                return fail(reterr, r, "script \"%s\" was not run: %s", s->name, error_text(why, r));
+
+        /* A script that was stopped may still be ending, and must write nothing after its result is recorded. */
+        if (s->timed_out && *s->timed_out)
+                (void) (unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT + JOB_GRACE, NULL) < 0);
+
+        r = judge_end(c, s, config, unit, result, reterr);
+        call_on_script_unit(c, "UnrefUnit", unit);
+        return r;
+}
+
+int script_run(const Call *c, const Script *s, char **reterr) {
+        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, s->name);
+        _cleanup_(surroundings_done) Surroundings around = {};
+        _cleanup_(config_freep) Config *config = NULL;
+        int r;
+
+        if (!unit)
+                return -ENOMEM;
+        if (access(s->argv[0], X_OK) < 0)
+                return fail(reterr, -errno, "%s cannot be run: %s; install Deephaven on this host first", s->argv[0],
+                            strerror(errno));
+
+        r = vendor_scripts_check(reterr);
+        if (r < 0)
+                return r;
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        /* What an earlier call has left of the unit would keep it from starting. */
+        if (unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT, NULL) >= 0)
+                call_on_script_unit(c, "ResetFailedUnit", unit);
+
+        r = prepare(c, s, config, &around, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_unit(c, s, config, unit, &around, reterr);
+        if (around.elsewhere)
+                RET_GATHER(r, elsewhere_end(c, r < 0 ? NULL : reterr));
+        return r;
+}

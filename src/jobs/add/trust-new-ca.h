@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "basic/tls/certificates.h"
+#include "jobs/core/work.h"
+
+/* The certificates that any of the members lacks to accept the new nodes as peers, and their clients. */
+typedef struct Lacking {
+        Certificates peers, users;
+} Lacking;
+
+void lacking_done(Lacking *l);
+
+/* Finds them in the package. Where that does not show a node's certificate, the node's own facts are used, which must
+ * then be those after "unpack". */
+int members_find_lacking(Work *w, Lacking *ret, char **reterr) _must_check_;

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "problems.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+
+/* A note in the log: [ { "text", "preflight": b, "prevents": the first Trial that cannot be made because of it } ] */
+#define PROBLEMS "problems"
+
+static const char *const trial_names[_TRIAL_END] = {
+        [TRIAL_PREFLIGHT] = "the rest of the preflight",
+        [TRIAL_GENERATE] = "config_generator.sh",
+        [TRIAL_UNPACK] = "config_packager.sh on the new nodes",
+        [TRIAL_START] = "enable_dh_etcd_systemd.sh and the start of etcd",
+        [TRIAL_GATE] = "clients, peers and settings against the running new nodes",
+};
+
+/* With these findings a trial would be unsafe, or only show their consequences. */
+static const struct {
+        const char *id;
+        Trial prevents;
+} obstacles[] = {
+        { "cluster-split", TRIAL_GENERATE },
+        { "host-silent", TRIAL_GENERATE },
+        { "dhetcd-version", TRIAL_GENERATE },
+        { "host-unfit", TRIAL_GENERATE },
+        { "admin-user-unset", TRIAL_GENERATE },
+        { "config-unusable", TRIAL_GENERATE },
+        { "config-own", TRIAL_GENERATE },
+        { "node-in-use", TRIAL_UNPACK },
+        { "port-in-use", TRIAL_START },
+        { "unit-masked", TRIAL_START },
+        { "node-unreachable", TRIAL_START },
+        { "proxy", TRIAL_START },
+        { "clock", TRIAL_START },
+        { "room-for-data", TRIAL_START },
+        { "not-checked", TRIAL_START }, /* a client that was not examined might use the scratch cluster */
+};
+
+static Trial prevented_by(const Finding *f) {
+        for (size_t i = 0; i < ELEMENTSOF(obstacles); i++)
+                if (streq(obstacles[i].id, f->check->id))
+                        return obstacles[i].prevents;
+        return _TRIAL_END;
+}
+
+static const json_t *problems_of(const Work *w) {
+        return txn_recall(w->transaction, PROBLEMS);
+}
+
+static int add_problem(Work *w, const char *host, const char *text, bool preflight, Trial prevents, char **reterr) {
+        _cleanup_json_ json_t *problems = NULL;
+
+        if (json_find(problems_of(w), "text", text))
+                return 0;
+
+        problems = json_deep_copy(problems_of(w)) ?: json_array();
+        if (json_array_append_new(problems, json_pack("{ss sb si}", "text", text, "preflight", (int) preflight,
+                                                      "prevents", (int) prevents)) < 0)
+                return -ENOMEM;
+
+        work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Problem %zu: %s",
+                   json_array_size(problems), text);
+        return txn_remember(w->transaction, PROBLEMS, TAKE_PTR(problems), reterr);
+}
+
+/* That the ports of a host are closed is no further problem if the host is off. */
+static bool is_consequence(const View *v, const Finding *f) {
+        const ViewHost *h = view_host(v, f->host);
+
+        return h && h->error && streq(f->check->id, "node-unreachable");
+}
+
+int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, char **reterr) {
+        for (const Finding *f = findings->first; f; f = f->next) {
+                _cleanup_free_ char *message = finding_to_message(f);
+                bool preflight = moment == MOMENT_PREFLIGHT;
+                int r;
+
+                if (!message)
+                        return -ENOMEM;
+                if (is_consequence(v, f))
+                        continue;
+
+                if (!finding_refuses(f, moment)) {
+                        if (preflight || !f->known)
+                                work_event(w, EVENT_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s", message);
+                        continue;
+                }
+                if (!preflight && f->known && problems_refuse_addition(w)) /* the preflight has reported it */
+                        continue;
+
+                r = add_problem(w, f->host, message, preflight, preflight ? prevented_by(f) : _TRIAL_END, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+bool problems_would_grow(const Findings *findings, Moment moment) {
+        for (const Finding *f = findings->first; f; f = f->next)
+                if (finding_refuses(f, moment) && !f->known)
+                        return true;
+        return false;
+}
+
+void problems_log_untried(Work *w, const char *what) {
+        work_event(w, EVENT_REHEARSAL_UNTRIED, LOG_WARNING, NULL, "Not tried: %s", what);
+}
+
+static bool is_prevented(const Work *w, Trial trial) {
+        const json_t *problems = problems_of(w);
+
+        for (size_t i = 0; i < json_array_size(problems); i++)
+                if (json_get_integer(json_array_get(problems, i), "prevents", _TRIAL_END) <= trial)
+                        return true;
+        return false;
+}
+
+static int summarize(Work *w, Trial first_untried, char **reterr) {
+        const json_t *problems = problems_of(w);
+        const char *first = json_get_string(json_array_get(problems, 0), "text");
+        size_t n = json_array_size(problems);
+
+        assert(n > 0);
+
+        for (Trial trial = first_untried; trial < _TRIAL_END; trial++)
+                problems_log_untried(w, trial_names[trial]);
+        if (n == 1)
+                return fail(reterr, -EUCLEAN, "the addition would fail: %s", first);
+
+        return fail(reterr, -EUCLEAN,
+                    "the addition would fail, for %zu problems; \"journalctl -p err DHETCD_JOB=%s\" lists them. The "
+                    "first: %s",
+                    n, w->job, first);
+}
+
+int problems_end_trial(Work *w, Trial trial, int result, char **reterr) {
+        Trial next = trial + 1;
+
+        assert(reterr);
+
+        if (result == -ECANCELED || result == -ESHUTDOWN || result == -ESTALE || result == -ENOMEM)
+                return result;
+
+        if (result < 0) {
+                _cleanup_free_ char *why = TAKE_PTR(*reterr);
+                int r;
+
+                r = add_problem(w, NULL, error_text(why, result), trial == TRIAL_PREFLIGHT, next, reterr);
+                if (r < 0)
+                        return r;
+
+                return summarize(w, trial == TRIAL_PREFLIGHT ? trial : next, reterr);
+        }
+        return is_prevented(w, next) ? summarize(w, next, reterr) : 0;
+}
+
+bool problems_refuse_addition(const Work *w) {
+        return json_is_true(json_object_get(json_array_get(problems_of(w), 0), "preflight"));
+}
