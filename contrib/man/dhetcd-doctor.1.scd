@@ -87,6 +87,10 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 *version-mixed*, *version-hazard*, *dhetcd-version*
 	Versions of etcd that differ, or in which something is known to go wrong (a note); versions of dhetcd that differ.
 
+*version-untested*
+	etcd is newer than the newest that dhetcd is tested with: a warning for a minor version, a note for a patch level. An addition warns
+	of both, and goes on.
+
 *admin-user-unset*, *admin-user-differs*
 	_dh_users_ sets no DH_ADMIN_USER, or none that is known; it, or its ids, are not the same everywhere.
 

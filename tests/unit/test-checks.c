@@ -168,6 +168,8 @@ static const struct {
           "upgrade",
           false,
           { { "members.0.version", "'3.5.16'" }, { M "version", "'3.5.16'" } } },
+        { "version-untested", "10.0.0.2", "3.6.6 is newer than 3.5.30", "lab", false, { { M "version", "'3.6.6'" } } },
+        { "version-untested", "10.0.0.2", "3.5.100 is newer", "lab", false, { { M "version", "'3.5.100'" } } },
         { "dhetcd-version", "10.0.0.2", "0.0.1", "the same package", false, { { F "version", "'0.0.1'" } } },
         { "lock-left",
           "10.0.0.2",

@@ -55,6 +55,7 @@ HostCheck check_survivor, check_survivor_votes, check_room_beside_data;
 HostCheck check_package, check_cnf, check_vendor_files_unknown;
 
 /* versions.c */
-ClusterCheck check_minor_versions, check_patch_levels, check_version_hazards;
+ClusterCheck check_minor_versions, check_patch_levels, check_version_hazards, check_untested_minor_version,
+        check_untested_patch_level;
 HostCheck check_version_unknown;
 MemberCheck check_version_too_old;

@@ -6,6 +6,7 @@
 #include "subjects.h"
 
 #define LEARNERS_SINCE "3.4"
+#define NEWEST_TESTED "3.5.30"
 #define PRINT_VERSION "etcd --version # install the same on every member"
 
 static const char *version_of(const ViewMember *m) {
@@ -78,6 +79,37 @@ void check_version_too_old(Examiner *e, const ViewMember *m, const HostFacts *fa
                 finding_add(e, m->address, NULL,
                             "it runs etcd %s, which has no learners; upgrade the members to %s or later first",
                             version_of(m), LEARNERS_SINCE);
+}
+
+static void check_untested(Examiner *e, bool minor) {
+        const char *newest = NEWEST_TESTED, *host = NULL;
+
+        FOREACH_VIEW_MEMBER (m, e->view)
+                if (stays(e->view, m) && strverscmp(version_of(m), newest) > 0) {
+                        newest = version_of(m);
+                        host = member_address(m);
+                }
+
+        FOREACH_VIEW_HOST (h, e->view)
+                if (h->survey.etcd.version && strverscmp(h->survey.etcd.version, newest) > 0) {
+                        newest = h->survey.etcd.version;
+                        host = h->address;
+                }
+
+        if (streq(newest, NEWEST_TESTED) || is_same_minor(newest, NEWEST_TESTED) == minor)
+                return;
+
+        finding_command(finding_add(e, host, NULL, "etcd %s is newer than %s, the newest that dhetcd is tested with",
+                                    newest, NEWEST_TESTED),
+                        NULL, "dhetcd --version # look for a later release, or try this etcd in dhetcd's lab");
+}
+
+void check_untested_minor_version(Examiner *e) {
+        check_untested(e, /* minor= */ true);
+}
+
+void check_untested_patch_level(Examiner *e) {
+        check_untested(e, /* minor= */ false);
 }
 
 void check_version_unknown(Examiner *e, const ViewHost *h) {
