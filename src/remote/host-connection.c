@@ -163,8 +163,32 @@ static int read_words(HostConnection *c) {
         }
 }
 
+/* What ssh has printed during a login that succeeded is not the reason of a later failure. */
+static void forget_banner(HostConnection *c) {
+        if (c->stderr_fd >= 0)
+                (void) read_words(c);
+        c->n_words = 0;
+}
+
 static bool is_blank(char c) {
         return (unsigned char) c <= ' ' || c == 0x7f;
+}
+
+/* Whether ssh's line only says that the connection has ended. */
+static bool is_farewell(const char *line) {
+        return strncmp(line, "Connection closed by ", strlen("Connection closed by ")) == 0 ||
+               strncmp(line, "Disconnected from ", strlen("Disconnected from ")) == 0;
+}
+
+/* Returns the last line of the first `size` bytes that is not blank. */
+static char *last_line(char *words, size_t size) {
+        char *end;
+
+        while (size > 0 && is_blank(words[size - 1]))
+                size--;
+
+        end = memrchr(words, '\n', size);
+        return end ? end + 1 : words;
 }
 
 const char *host_connection_last_words(HostConnection *c) {
@@ -181,8 +205,9 @@ const char *host_connection_last_words(HostConnection *c) {
         while (c->n_words > 0 && is_blank(c->words[c->n_words - 1]))
                 c->n_words--;
         c->words[c->n_words] = '\0';
-        line = strrchr(c->words, '\n');
-        line = line ? line + 1 : c->words;
+        line = last_line(c->words, c->n_words);
+        if (is_farewell(line)) /* the line before it has the reason */
+                line = last_line(c->words, (size_t) (line - c->words));
         text_make_printable(line);
         return *line ? line : NULL;
 }
@@ -301,8 +326,10 @@ static int wait_for_answer(HostConnection *c, sd_bus_message **answer, uint64_t 
                         return r;
                 if (r > 0)
                         r = sd_bus_process(c->bus, NULL);
-                if (sd_bus_is_ready(c->bus) > 0)
+                if (!c->was_ready && sd_bus_is_ready(c->bus) > 0) {
                         c->was_ready = true;
+                        forget_banner(c);
+                }
                 if (*answer)
                         return 0;
                 if (r < 0)

@@ -38,5 +38,6 @@ int host_connection_new_ssh(char *const *command, HostConnection **ret) _must_ch
 int host_connection_call(HostConnection *c, sd_bus_message *m, uint64_t deadline, int cancel_fd,
                          sd_bus_message **ret) _must_check_;
 
-/* ssh's last line that is not empty, or NULL; waits a little for what it may still say. Borrowed. */
+/* ssh's last line that is not empty, or NULL; with the line before it where it only says that the connection has ended.
+ * Waits a little for what ssh may still say. Borrowed. */
 const char *host_connection_last_words(HostConnection *c);

@@ -64,7 +64,8 @@ static int append_fixed(char ***argv) {
                 /* A connection of our own, so that ending our ssh ends it. */
                 { "ControlMaster", "no" },
                 { "ControlPath", "none" },
-                { "LogLevel", "ERROR" },
+                /* Below this level, ssh drops the reason for which the other host's PAM refuses an account. */
+                { "LogLevel", "INFO" },
                 { "GlobalKnownHostsFile", GLOBAL_KNOWN_HOSTS },
         };
         int r = 0;

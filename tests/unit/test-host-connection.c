@@ -28,6 +28,8 @@ static void test_last_words(void **state) {
                 { "\x01", NULL },
                 { "Warning\r\nHost key verification failed.\r\n", "Host key verification failed." },
                 { "denied\n\x1b\x7f\n", "denied" },
+                { "Banner\nExpired\nConnection closed by 10.0.0.2\r\n", "Expired Connection closed by 10.0.0.2" },
+                { "Connection closed by 10.0.0.2\r\n", "Connection closed by 10.0.0.2" },
                 { "a\tb\x07", "a b" },
         };
 

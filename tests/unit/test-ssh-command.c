@@ -83,7 +83,7 @@ static void test_configuration(void **state) {
                                             "ProxyJump jump.example\nIdentityFile /id\n";
         static const char *const wanted[] = { "\nrequesttty false\n", "\ncontrolmaster false\n",
                                               "\npermitlocalcommand no\n", "\nforwardagent no\n", "\ntunnel false\n",
-                                              "\nloglevel ERROR\n", "\nbatchmode yes\n",
+                                              "\nloglevel INFO\n", "\nbatchmode yes\n",
                                               /* kept */
                                               "\nproxyjump jump.example\n", "\nidentityfile /id\n" },
                                  *const unwanted[] = { "\nremotecommand", "\ncontrolpath", "\nsessiontype none",
