@@ -10,8 +10,6 @@ install_data('sysusers.conf', rename : 'dhetcd.conf', install_dir : prefix / 'li
 install_data('dhetcd.conf', install_dir : get_option('sysconfdir') / 'dhetcd')
 # Asked by both packages before they are removed.
 install_data('packaging/prepare-removal', install_dir : libexec, install_mode : 'rwxr-xr-x')
-# Loaded by the RPM.
-install_data('packaging/dhetcd.cil', install_dir : share / 'dhetcd')
 
 # An example for the administrator: where dhetcdd's own units are, it would be in force.
 install_data('notify/dhetcd-notify', install_dir : share / 'dhetcd/notify', install_mode : 'rwxr-xr-x')

@@ -39,6 +39,7 @@ foreach prefix_of_name, files : {
   'probe' : ['sandbox.conf', 'worker.conf'],
   'host' : ['sandbox.conf', 'host.conf'],
   'users' : ['sandbox.conf', 'stranger.conf'],
+  'users-private' : ['unreadable.conf'], # its name sorts after those of 'users', which count too
   'connect' : ['sandbox.conf', 'stranger.conf'],
   'survey' : ['sandbox.conf', 'survey.conf'],
   'etcd' : ['sandbox.conf', 'etcd-user.conf'],

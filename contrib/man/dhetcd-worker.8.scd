@@ -58,7 +58,8 @@ is refused for good, nor while this host shuts down.
 	stopped. The IDs are etcd's, in hexadecimal.
 
 *terminal* _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
-	Begins each unit of the vendor's installer: executes the program with _DEVICE_ as its controlling terminal.
+	Begins each unit of the vendor's installer: executes the program with _DEVICE_ as its controlling terminal, and with its output
+	going to the FIFO that *$DHETCD_OUTPUT* names.
 
 The units of a job can be inspected like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
 \--slice=dhetcd.slice*. Afterwards *journalctl DHETCD_JOB=*_JOB_ has all of it.

@@ -34,12 +34,21 @@ each call, in a sandboxed transient unit:
 	folder is read and tried as its owner, and the peer ports as the user _etcd_. On a new node it listens on both ports of etcd for up to
 	7 seconds during the preflight.
 
+*dhetcd-users-*_PID_*.service*, *dhetcd-users-private-*_PID_*.service*
+	Read DH_ADMIN_USER from the vendor's _dh_users_, as a user who owns nothing. The second runs only if the first has met a file that is
+	closed to other accounts, and only root can change the vendor's scripts (or *WritableByOthers=* accepts that others can). It may read
+	all but the secrets of dhetcd, etcd and the system, which _dhetcd-users-private-.service.d/unreadable.conf_ lists.
+
 *dhetcd-connect-*_PID_*.service*
 	Of the *preflight* of a host with dhetcd 1.0. It tries a TCP connection to the etcd ports of other nodes, and sends nothing.
 
 *dhetcd-etcd-election.service*
 	With *EarlyElection=yes*: runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
 	*dhetcd-steps*(7).
+
+When one of these units fails, the message has its status, such as _217/USER_, and its last line in that host's journal; of a vendor's
+program only systemd's own lines are quoted. Their input and output are files in _/run/dhetcd_. No unit needs a user namespace or an
+SELinux module.
 
 On the host where a job was requested it also keeps the queue. A job is done by a
 worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which changes nothing). When the worker dies of anything, systemd itself

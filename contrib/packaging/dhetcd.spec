@@ -64,7 +64,6 @@ fi
 %post
 systemd-sysusers dhetcd.conf || :
 systemd-tmpfiles --create dhetcd.conf || :
-! command -v semodule >/dev/null || semodule -i /usr/share/dhetcd/dhetcd.cil || :
 if [ "$1" = 1 ]; then
     systemctl --quiet --no-reload preset %{boot_units} || :
 fi
@@ -82,7 +81,6 @@ fi
 if [ "$1" = 0 ]; then
     /usr/libexec/dhetcd/prepare-removal || exit 1
     systemctl --quiet --no-reload disable %{boot_units} || :
-    ! command -v semodule >/dev/null || semodule -r dhetcd || :
 fi
 
 # Settings and keys (/etc/dhetcd, /var/lib/dhetcd-ssh) and records (/var/lib/dhetcd) stay: rpm has no purge. So do the user and

@@ -8,6 +8,7 @@ else
 endif
 bus_lib = static_library('bus',
   'host-facts.c', 'host-state.c', 'journal.c', 'polkit.c', 'unit-properties.c', 'unit-run.c', 'unit-state.c',
+  'units/unit-failure.c', 'units/unit-io.c',
   c_args : bus_args,
   include_directories : src_inc,
   dependencies : basic)

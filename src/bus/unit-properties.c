@@ -72,6 +72,11 @@ void unit_property_writable(UnitProperties *p, char *const *paths) {
         close_property(p);
 }
 
+void unit_property_output(UnitProperties *p, const char *path) {
+        unit_property(p, "StandardOutputFile", "s", path);
+        unit_property(p, "StandardError", "s", "journal");
+}
+
 void unit_property_command(UnitProperties *p, const char *const *command, const char *const *more) {
         if (!open_property(p, "ExecStart", "a(sasb)"))
                 return;

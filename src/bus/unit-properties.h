@@ -28,6 +28,9 @@ void unit_property(UnitProperties *p, const char *name, const char *type, ...);
 /* ExecStart=: `command`, followed by the arguments `more`, which may be NULL. Both lists end with NULL. */
 void unit_property_command(UnitProperties *p, const char *const *command, const char *const *more);
 
+/* Sends standard output to a file (unit-io.h), and standard error to the journal. */
+void unit_property_output(UnitProperties *p, const char *path);
+
 void unit_property_log_fields(UnitProperties *p, const char *const *fields); /* "NAME=VALUE", NULL at the end */
 
 /* Sets the writable paths (NULL: none); the rest of the host is read-only. */

@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "names.h"
+#include "units/unit-failure.h"
 
 #define TIMEOUT_MAX (7 * 24 * 3600 * USEC_PER_SEC)
 
@@ -21,7 +22,7 @@ int unit_job_result_check(const char *result, const char **ret_meaning) {
                 { "done", 0, "done" },
                 { "canceled", -ECANCELED, "canceled by another job or by an operator" },
                 { "timeout", -ETIMEDOUT, "took longer than it may" },
-                { "failed", -EIO, "the unit did not do it" },
+                { "failed", -EIO, "failed" },
                 { "dependency", -EIO, "a unit that it needs failed" },
                 { "skipped", -ENOEXEC, "does not apply to the unit as it is" },
                 { "invalid", -ENOEXEC, "the unit cannot do this" },
@@ -105,14 +106,33 @@ static int wait_for(sd_bus *bus, const Wait *w, uint64_t end) {
         return r;
 }
 
+static int explain_job_result(sd_bus *bus, const char *unit, const char *result, uint64_t begun, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *text = NULL;
+        const char *meaning;
+        int r;
+
+        r = unit_job_result_check(result, &meaning);
+        if (r >= 0 || !reterr)
+                return r;
+        if (!streq(result, "failed"))
+                return fail(reterr, r, "%s: the job ended with \"%s\": %s", unit, result, meaning);
+
+        /* Of a unit that is no longer loaded, the journal may still have the reason. */
+        if (unit_read_state(bus, unit, &state, NULL) < 0 || state.started == 0)
+                state.started = begun;
+
+        text = unit_failure_text(unit, &state);
+        return fail(reterr, r, "%s", error_text(text, r));
+}
+
 /* The match is there before the call: a job that has ended before its path is known has its signal in the queue of the
  * bus. systemd sends signals only where somebody has subscribed; to subscribe again is an error that says just that. */
 int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result, char **reterr) {
-        uint64_t begun = now_boot();
+        uint64_t begun = now_boot(), begun_real = now_real();
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *slot = NULL;
         _cleanup_free_ char *result = NULL;
-        const char *meaning;
         Wait w = {};
         int r;
 
@@ -133,14 +153,16 @@ int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeo
                         (void) fail(reterr, r, "%s: its end was not seen: %s", unit, strerror(-r));
         }
         result = w.result ?: r == -ETIMEDOUT ? strdup("timeout") : NULL;
-        if (r >= 0) {
-                r = unit_job_result_check(result, &meaning);
-                if (r < 0)
-                        (void) fail(reterr, r, "%s: the job ended with \"%s\": %s", unit, result, meaning);
-        }
+        if (r >= 0)
+                r = explain_job_result(bus, unit, result, begun_real, reterr);
         if (ret_result)
                 *ret_result = TAKE_PTR(result);
         return r;
+}
+
+void unit_release(sd_bus *bus, const char *unit) {
+        (void) sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL,
+                                        NULL, "s", unit);
 }
 
 /* One of systemd's methods. */

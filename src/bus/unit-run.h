@@ -17,9 +17,12 @@ int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t time
 
 /* Sends `call`, which must answer with a job's path, and waits for that job. 0 for "done"; *ret_result (may be NULL) is
  * systemd's word ("done", "failed", "timeout", …; "timeout" too where the time given here ran out), NULL where no job
- * came about or none is known any more. */
+ * came about or none is known any more. Where the unit has failed, *reterr is its unit_failure_text(). */
 int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result,
              char **reterr) _must_check_;
+
+/* Lets systemd unload a unit that was started with AddRef. Closing the connection does the same. */
+void unit_release(sd_bus *bus, const char *unit);
 
 /* StartUnit, StopUnit or RestartUnit, mode "replace". */
 int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, char **reterr) _must_check_;

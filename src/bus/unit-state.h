@@ -18,6 +18,8 @@ typedef struct UnitState {
         char *status_text;                      /* of a service: what it says that it does; else "" */
         char invocation_id[INVOCATION_ID_SIZE]; /* "" where it never ran */
         uint32_t job;                           /* 0 where none is queued */
+        uint64_t started;                       /* CLOCK_REALTIME of its last start; 0 where it never ran */
+        int32_t exec_main_code;                 /* CLD_EXITED, CLD_KILLED, …; 0 where the process has not ended */
         int32_t exec_main_status;
         uint64_t started_usec,
                 ready_usec; /* CLOCK_REALTIME: of its main process, and when it became active; 0: never */

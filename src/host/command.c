@@ -2,31 +2,35 @@
 
 #include "command.h"
 
-#include <sys/mman.h>
+#include <assert.h>
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
+#include "bus/units/unit-io.h"
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 
 #define ANSWER_GRACE (10 * USEC_PER_SEC)
 
-/* Returns a descriptor from which the text can be read. */
-static int open_input(const char *text) {
-        _cleanup_close_ int fd = memfd_create("input", MFD_CLOEXEC);
-        int r;
+/* systemd may not have unloaded this process' previous unit yet, so no name is used twice. */
+static char *command_unit_name(const Command *c) {
+        static unsigned count;
 
-        if (fd < 0)
-                return -errno;
+        if (++count == 1)
+                return format("dhetcd-%s-%d.service", c->name, (int) getpid());
+        return format("dhetcd-%s-%d-%u.service", c->name, (int) getpid(), count);
+}
 
-        r = write_all(fd, text, strlen(text));
-        if (r < 0)
-                return r;
-        if (lseek(fd, 0, SEEK_SET) < 0)
-                return -errno;
+static void add_hidden(UnitProperties *p, char *const *paths) {
+        STRV_FOREACH (path, paths) {
+                _cleanup_free_ char *optional = format("-%s", *path);
 
-        return TAKE_FD(fd);
+                if (optional)
+                        unit_property(p, "InaccessiblePaths", "as", 1, optional);
+                else
+                        RET_GATHER(p->error, -ENOMEM);
+        }
 }
 
 static void add_copies(UnitProperties *p, const Command *c) {
@@ -43,41 +47,66 @@ static void add_copies(UnitProperties *p, const Command *c) {
         }
 }
 
-int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) {
-        _cleanup_free_ char *unit = format("dhetcd-%s-%d.service", c->name, (int) getpid());
-        _cleanup_close_ int output = memfd_create(c->name, MFD_CLOEXEC), input = -EBADF;
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+static int command_message(sd_bus *bus, const Command *c, const char *unit, const char *input, const char *output,
+                           sd_bus_message **ret) {
         UnitProperties p;
-        ssize_t n;
         int r;
 
-        if (!unit || output < 0)
-                return -ENOMEM;
-        if (c->input) {
-                input = open_input(c->input);
-                if (input < 0)
-                        return input;
-        }
         r = unit_properties_open(bus, unit, c->description, &p);
         if (r < 0)
                 return r;
+
         unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "AddRef", "b", 1);
         unit_property(&p, "TimeoutStartUSec", "t", c->timeout);
-        unit_property(&p, "StandardOutputFileDescriptor", "h", output);
-        if (c->input)
-                unit_property(&p, "StandardInputFileDescriptor", "h", input);
+        if (input)
+                unit_property(&p, "StandardInputFile", "s", input);
+        unit_property_output(&p, output);
         unit_property_command(&p, c->argv, NULL);
         unit_property(&p, "PrivateNetwork", "b", !c->network);
         unit_property_writable(&p, NULL);
         add_copies(&p, c);
-        r = unit_properties_close(&p, &m);
-        if (r >= 0)
-                r = unit_run(bus, m, unit, c->timeout + ANSWER_GRACE, NULL, reterr);
+        add_hidden(&p, c->hidden);
+        return unit_properties_close(&p, ret);
+}
+
+int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) {
+        _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE, output = UNIT_IO_NONE;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        _cleanup_free_ char *unit = NULL;
+        ssize_t n;
+        int r;
+
+        assert(c);
+        assert(size > 0);
+
+        unit = command_unit_name(c);
+        if (!unit)
+                return -ENOMEM;
+
+        if (c->input) {
+                r = unit_io_open_input(unit, c->input, &input, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = unit_io_open_output(unit, &output, reterr);
         if (r < 0)
                 return r;
-        n = pread(output, ret, size - 1, 0);
+
+        r = command_message(bus, c, unit, input.path, output.path, &m);
+        if (r < 0)
+                return r;
+
+        r = unit_run(bus, m, unit, c->timeout + ANSWER_GRACE, NULL, reterr);
+        unit_release(bus, unit);
+        if (r < 0)
+                return r;
+
+        n = pread(output.fd, ret, size - 1, 0);
         if (n < 0)
                 return -errno;
+
         ret[n] = '\0';
         return 0;
 }

@@ -3,7 +3,7 @@
 
 /* A command that changes nothing, in a transient unit. It may be somebody else's, as the vendor's dh_users is: it runs
  * as a user who owns nothing, without a capability, and can write nowhere (units/stranger.conf). A survey has
- * units/survey.conf instead. */
+ * units/survey.conf instead, and "users-private" also has units/unreadable.conf. */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -22,6 +22,7 @@ typedef struct Command {
          * read-only. NULL: the command sees the host's own files. */
         const char *copies;
         char *const *roots;
+        char *const *hidden; /* paths that it cannot access, beside those of its drop-in */
 } Command;
 
 /* Runs a command and stores the first size - 1 bytes of its output as a string. */

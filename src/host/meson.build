@@ -21,3 +21,4 @@ executable('dhetcd-host',
   dependencies : [basic, bus, disk, txn, host_request],
   install : true,
   install_dir : libexec)
+install_data('methods/read-users', install_dir : libexec, install_mode : 'rwxr-xr-x')

@@ -11,7 +11,6 @@
 #include "basic/files/json-file.h"
 #include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
-#include "bus/journal.h"
 #include "bus/names.h"
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
@@ -26,7 +25,6 @@
 #define GRACE (60 * USEC_PER_SEC) /* beside the time that its scripts and units may take */
 #define PAUSE_NSEC 100000000
 #define EXISTS_TRIES 50U
-#define LATE_LINE_TRIES 10U
 
 static void pause_shortly(void) {
         (void) nanosleep(&(struct timespec){ .tv_nsec = PAUSE_NSEC }, NULL);
@@ -147,6 +145,7 @@ static int method_unit_message(const Call *c, const char *unit, sd_bus_message *
         if (r < 0)
                 return r;
         unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "AddRef", "b", 1);
         unit_property_command(&p, argv, NULL);
         unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c) + GRACE);
         unit_property_writable(&p, writable);
@@ -155,26 +154,13 @@ static int method_unit_message(const Call *c, const char *unit, sd_bus_message *
 
 /* ---- the end ---- */
 
-/* It could not write its answer, or was killed. The journal may get its last line after systemd has seen the end. */
-static int report_last_words(const char *unit, const char *how, char **reterr) {
-        _cleanup_strv_ char **lines = NULL;
-        size_t earlier;
-
-        for (unsigned i = 0; i < LATE_LINE_TRIES && !lines; i++) {
-                pause_shortly();
-                if (journal_read_output(unit, 1, &lines, &earlier) < 0)
-                        break;
-        }
-        return fail(reterr, -EIO, "%s ended without an answer (%s)%s%s; see there: journalctl -u %s", unit, how,
-                    lines ? ": " : "", lines ? lines[0] : "", unit);
-}
-
 static int read_result(const MethodFiles *files, const char *unit, const char *how, json_t **ret, char **reterr) {
         _cleanup_json_ json_t *result = NULL;
         int r = json_file_read(files->result, &result, reterr);
 
         if (r == -ENOENT)
-                return report_last_words(unit, how, reterr);
+                return fail(reterr, -EIO, "the call ended without an answer: %s; see there: journalctl -u %s", how,
+                            unit);
         if (r < 0)
                 return r;
         return method_answer(result, ret, reterr);
@@ -213,7 +199,8 @@ static int start_method_unit(const Call *c, const char *unit, char **ret_how, ch
                 }
                 if (r < 0 && r != -ENXIO && !result)
                         return fail(reterr, r, "%s cannot be started: %s", unit, error_text(why, r));
-                *ret_how = TAKE_PTR(result);
+                unit_release(c->bus, unit);
+                *ret_how = TAKE_PTR(why);
                 return 0;
         }
 }
@@ -230,8 +217,10 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
         if (r < 0)
                 return r;
         if (state.job != 0) {
-                (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, NULL) < 0);
-                r = read_result(files, unit, "its end was not seen", ret, reterr);
+                _cleanup_free_ char *why = NULL;
+
+                (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, &why) < 0);
+                r = read_result(files, unit, why ?: "the end of its unit was not seen", ret, reterr);
                 return r < 0 ? r : 1;
         }
         /* That something runs, or does not, may not last. */
@@ -269,5 +258,5 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
                 r = json_file_write(files.request, c->request, reterr);
         if (r >= 0)
                 r = start_method_unit(c, unit, &how, reterr);
-        return r < 0 ? r : read_result(&files, unit, how ?: "", ret, reterr);
+        return r < 0 ? r : read_result(&files, unit, how ?: "its unit was stopped", ret, reterr);
 }

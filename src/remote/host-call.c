@@ -12,6 +12,7 @@
 #include "basic/string-util.h"
 #include "bus/host-state.h"
 #include "bus/names.h"
+#include "bus/units/unit-failure.h"
 #include "host-connection.h"
 #include "ssh-command.h"
 
@@ -139,6 +140,19 @@ static bool is_denial(const sd_bus_error *e) {
                sd_bus_error_has_name(e, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED);
 }
 
+/* The host's systemd still answers, and knows the status; its journal is not on the bus. */
+static int daemon_did_not_start(const HostClient *h, int error, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        char status[UNIT_STATUS_SIZE];
+
+        if (unit_read_state(h->connection->bus, "dhetcdd.service", &state, NULL) < 0 ||
+            !*unit_failure_status(&state, status))
+                return fail(reterr, error, "%s: dhetcdd failed to start; see there: journalctl -u dhetcdd", h->address);
+
+        return fail(reterr, error, "%s: dhetcdd failed to start (%s); see there: journalctl -u dhetcdd", h->address,
+                    status);
+}
+
 /* What another host says is not trusted: not as long as it likes, and nothing that a terminal would obey. */
 static int error_answer(const HostClient *h, const Call *call, const sd_bus_error *e, char **reterr) {
         _cleanup_free_ char *text = text_limit(e->message ?: "no text", REMOTE_TEXT_MAX, true);
@@ -156,10 +170,6 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                 { SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED, -EACCES, NULL },
                 { SD_BUS_ERROR_AUTH_FAILED, -EACCES, NULL },
                 { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "there is no dhetcdd; install dhetcd there" },
-                /* From dbus-broker, where the unit fails; dbus-daemon waits for it until it times out. */
-                { SD_BUS_ERROR_NAME_HAS_NO_OWNER, -ENOPKG,
-                  "dhetcdd failed to start; see there: journalctl -u dhetcdd" },
-                { DBUS_ERROR_TIMED_OUT, -EREMOTEIO, "dhetcdd failed to start; see there: journalctl -u dhetcdd" },
                 { "org.freedesktop.systemd1.NoSuchUnit", -ENOPKG,
                   "there is no dhetcdd.service; install dhetcd there again" },
                 { SD_BUS_ERROR_UNKNOWN_METHOD, -ENOPKG,
@@ -175,6 +185,11 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                   "dhetcdd ended without an answer; see there: journalctl -u dhetcdd" },
         };
 
+        /* dbus-broker answers when the unit fails; dbus-daemon waits for it until it times out. */
+        if (sd_bus_error_has_name(e, SD_BUS_ERROR_NAME_HAS_NO_OWNER))
+                return daemon_did_not_start(h, -ENOPKG, reterr);
+        if (sd_bus_error_has_name(e, DBUS_ERROR_TIMED_OUT))
+                return daemon_did_not_start(h, -EREMOTEIO, reterr);
         if (user && !streq(user, "root") && !streq(user, SSH_GROUP) && is_denial(e))
                 return fail(
                         reterr, -EACCES,

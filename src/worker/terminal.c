@@ -3,13 +3,36 @@
 #include "terminal.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 
 #include "basic/cleanup.h"
 
+#define OUTPUT_VARIABLE "DHETCD_OUTPUT"
+#define EXIT_STDOUT 209 /* as in systemd.exec(5) */
+
+static int redirect_output(const char *path) {
+        /* Without a reader, this fails instead of waiting for one. */
+        _cleanup_close_ int fd = open(path, O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+
+        if (fd < 0 || fcntl(fd, F_SETFL, 0) < 0 || dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0)
+                return -errno;
+        return 0;
+}
+
 int terminal_exec(const char *device, char *const *argv) {
-        int fd = *device ? open(device, O_RDWR | O_NOCTTY | O_CLOEXEC) : -1, error;
+        const char *output = getenv(OUTPUT_VARIABLE);
+        int fd, error, r;
+
+        r = output ? redirect_output(output) : 0;
+        if (r < 0) {
+                fprintf(stderr, "%s cannot be opened: %s\n", output, strerror(-r));
+                return EXIT_STDOUT;
+        }
+        (void) unsetenv(OUTPUT_VARIABLE);
+
+        fd = *device ? open(device, O_RDWR | O_NOCTTY | O_CLOEXEC) : -1;
 
         /* Most programs need no terminal, so they are run all the same. */
         if (*device && (fd < 0 || ioctl(fd, TIOCSCTTY, 0) < 0 || dup2(fd, STDIN_FILENO) < 0))

@@ -2,6 +2,6 @@
 #pragma once
 
 /* "dhetcd-worker terminal DEVICE PROGRAM [ARGUMENT]...": executes the program with the device, unless that is empty, as
- * its controlling terminal and standard input. systemd cannot give a unit both TTYPath= and a descriptor for its
- * output. Returns an exit status if the program cannot be executed. */
+ * its controlling terminal and standard input. Its output goes to the FIFO that $DHETCD_OUTPUT names.
+ * Returns an exit status if the program cannot be executed. */
 int terminal_exec(const char *device, char *const *argv);

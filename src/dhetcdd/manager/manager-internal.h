@@ -155,6 +155,6 @@ JobRun *job_run_free(JobRun *t);
 /* manager-unit.c */
 /* Builds the StartTransientUnit call that runs dhetcd-worker with `verb`. */
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret);
-/* dhetcd-probe-ID.service, whose answer is written to `fd`. */
+/* dhetcd-probe-ID.service, whose answer is written to the file `output`. */
 #define PROBE_USEC (150 * USEC_PER_SEC) /* how long it may take; the callers wait a little longer */
-int probe_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret);
+int probe_unit_message(sd_bus *bus, const char *id, const char *request, const char *output, sd_bus_message **ret);

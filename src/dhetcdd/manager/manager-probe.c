@@ -2,18 +2,19 @@
 
 /* Probe, Plan, Examine and Resolve: read-only questions that need etcd and other hosts, which this daemon does not speak to.
  * A transient unit with a worker does, in a sandbox that lets it write nothing but its own runtime directory; it
- * sends its answer, one line of JSON, through a pipe. */
-
-#include <fcntl.h>
+ * writes its answer, one line of JSON, to a file. */
 
 #include "basic/error.h"
 #include "basic/node-name.h"
+#include "basic/files/fs.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"
+#include "bus/units/unit-failure.h"
+#include "bus/units/unit-io.h"
 #include "manager-internal.h"
 
 #define PROBES_MAX 4U
-#define ANSWER_SIZE_MAX (1024 * 1024)
+#define ANSWER_SIZE_MAX ((size_t) 1024 * 1024)
 #define START_USEC (20 * USEC_PER_SEC)
 
 struct Probe {
@@ -21,24 +22,20 @@ struct Probe {
         Probe *next;
         sd_bus_message *message; /* the call that waits */
         char id[JOB_ID_DIGITS + 1];
-        sd_event_source *io, *timer;
-        int fd; /* the pipe, to be read */
-        FILE *answer;
-        char *text; /* of the answer */
-        size_t size;
+        char *unit;
+        sd_bus_slot *end_slot;
+        sd_event_source *timer;
+        UnitIo output;
 };
 
 static Probe *probe_free(Probe *probe) {
         if (!probe)
                 return NULL;
-        sd_event_source_unref(probe->io);
+        sd_bus_slot_unref(probe->end_slot);
         sd_event_source_unref(probe->timer);
         sd_bus_message_unref(probe->message);
-        if (probe->fd >= 0)
-                close(probe->fd);
-        if (probe->answer)
-                (void) fclose(probe->answer);
-        free(probe->text);
+        unit_io_done(&probe->output);
+        free(probe->unit);
         free(probe);
         return NULL;
 }
@@ -55,14 +52,16 @@ void probes_free(Probe *first) {
 }
 
 /* Answers and frees it. */
-static void finish_probe(Probe *probe, const char *error) {
+static void finish_probe(Probe *probe, const char *answer, const char *error) {
         Manager *m = probe->manager;
 
         if (error)
                 (void) sd_bus_reply_method_errorf(probe->message, DHETCD_ERROR_FAILED,
                                                   "%s; see \"journalctl -u dhetcd-probe-%s\"", error, probe->id);
         else
-                (void) sd_bus_reply_method_return(probe->message, "s", probe->text);
+                (void) sd_bus_reply_method_return(probe->message, "s", answer);
+        if (manager_has_bus(m))
+                unit_release(m->bus, probe->unit);
         for (Probe **p = &m->probes; *p; p = &(*p)->next)
                 if (*p == probe) {
                         *p = probe->next;
@@ -71,50 +70,77 @@ static void finish_probe(Probe *probe, const char *error) {
         probe_free(probe);
 }
 
-static int on_probe_answer(sd_event_source *source, int fd, uint32_t events, void *userdata) {
-        char part[16384];
-        Probe *probe = userdata;
-        ssize_t n = read(fd, part, sizeof(part));
-        bool whole = n > 0 && part[n - 1] == '\n';
+static int read_probe_answer(const Probe *probe, char **ret, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *text = NULL, *failure = NULL;
+        size_t size;
+        int r;
 
-        if (n < 0 && (errno == EAGAIN || errno == EINTR))
+        r = read_open_file(probe->output.fd, ANSWER_SIZE_MAX, &text, &size);
+        if (r < 0)
+                return fail_to_read(reterr, r, probe->output.path, ANSWER_SIZE_MAX);
+        if (size > 0 && text[size - 1] == '\n') {
+                text[size - 1] = '\0';
+                *ret = TAKE_PTR(text);
                 return 0;
-        if (n <= 0)
-                finish_probe(probe, "the check ended without an answer");
-        else if (fwrite(part, 1, (size_t) n - whole, probe->answer) != (size_t) n - whole || fflush(probe->answer) != 0)
-                finish_probe(probe, "memory ran out");
-        else if (probe->size > ANSWER_SIZE_MAX)
-                finish_probe(probe, "the answer is too long");
-        else if (whole)
-                finish_probe(probe, NULL);
+        }
+
+        r = unit_read_state(probe->manager->bus, probe->unit, &state, reterr);
+        if (r < 0)
+                return r;
+
+        failure = unit_failure_text(probe->unit, &state);
+        return fail(reterr, -EIO, "the check ended without an answer: %s", error_text(failure, -ENOMEM));
+}
+
+static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
+        _cleanup_free_ char *answer = NULL, *why = NULL;
+        Probe *probe = userdata;
+        const char *unit;
+        int r;
+
+        if (sd_bus_message_skip(signal, "uo") < 0 || sd_bus_message_read(signal, "s", &unit) < 0 ||
+            !streq(unit, probe->unit))
+                return 0;
+
+        r = read_probe_answer(probe, &answer, &why);
+        finish_probe(probe, answer, r < 0 ? error_text(why, r) : NULL);
         return 0;
 }
 
 static int on_probe_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
-        finish_probe(userdata, "the check took too long");
+        finish_probe(userdata, NULL, "the check took too long");
         return 0;
 }
 
-/* The worker has the other end of the pipe alone: its end is seen. */
 static int start_probe_unit(Probe *probe, const char *request, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
-        _cleanup_close_ int write_end = -EBADF;
-        int fds[2], r;
+        Manager *m = probe->manager;
+        int r;
 
-        if (pipe2(fds, O_CLOEXEC) < 0)
-                return -errno;
-        probe->fd = fds[0];
-        write_end = fds[1]; /* the message has its own copy of it */
-        if (fcntl(probe->fd, F_SETFL, O_NONBLOCK) < 0)
-                return -errno;
-        r = sd_event_add_io(probe->manager->event, &probe->io, probe->fd, EPOLLIN, on_probe_answer, probe);
-        if (r >= 0)
-                r = sd_event_add_time(probe->manager->event, &probe->timer, CLOCK_BOOTTIME, now_boot() + PROBE_USEC, 0,
-                                      on_probe_timeout, probe);
-        if (r >= 0)
-                r = probe_unit_message(probe->manager->bus, probe->id, request, write_end, &call);
-        return r < 0 ? r
-                     : unit_call(probe->manager->bus, call, "the check could not be started", START_USEC, NULL, reterr);
+        probe->unit = format("dhetcd-probe-%s.service", probe->id);
+        if (!probe->unit)
+                return -ENOMEM;
+
+        r = unit_io_open_output(probe->unit, &probe->output, reterr);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_match_signal_async(m->bus, &probe->end_slot, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                      "JobRemoved", on_probe_job_removed, NULL, probe);
+        if (r < 0)
+                return r;
+
+        r = sd_event_add_time(m->event, &probe->timer, CLOCK_BOOTTIME, now_boot() + PROBE_USEC, 0, on_probe_timeout,
+                              probe);
+        if (r < 0)
+                return r;
+
+        r = probe_unit_message(m->bus, probe->id, request, probe->output.path, &call);
+        if (r < 0)
+                return r;
+
+        return unit_call(m->bus, call, "the check could not be started", START_USEC, NULL, reterr);
 }
 
 static int begin_probe(Manager *m, sd_bus_message *message, const json_t *request, sd_bus_error *error) {
@@ -130,9 +156,8 @@ static int begin_probe(Manager *m, sd_bus_message *message, const json_t *reques
                                         "Others are examining the cluster right now; try again");
         if (!probe)
                 return -ENOMEM;
-        *probe = (Probe){ .manager = m, .message = sd_bus_message_ref(message), .fd = -EBADF };
-        probe->answer = open_memstream(&probe->text, &probe->size);
-        if (!probe->answer || !text)
+        *probe = (Probe){ .manager = m, .message = sd_bus_message_ref(message), .output = UNIT_IO_NONE };
+        if (!text)
                 return -ENOMEM;
         r = job_random_id(probe->id);
         if (r >= 0)

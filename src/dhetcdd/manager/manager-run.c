@@ -12,6 +12,7 @@
 #include "bus/names.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
+#include "bus/units/unit-failure.h"
 #include "manager-internal.h"
 
 #define POLL_USEC (20 * USEC_PER_SEC) /* should a signal ever be lost */
@@ -29,6 +30,7 @@ struct JobRun {
         bool alive;       /* the unit was seen or started: its absence now means that it has ended */
         bool starting;    /* a unit of that name still exists */
         unsigned exists_retries;
+        UnitState end; /* of the unit that ended last */
         sd_bus_slot *properties_slot;
         sd_event_source *timer;
 };
@@ -41,6 +43,7 @@ JobRun *job_run_free(JobRun *t) {
                 return NULL;
         sd_bus_slot_unref(t->properties_slot);
         sd_event_source_unref(t->timer);
+        unit_state_done(&t->end);
         free(t->error);
         free(t->unit);
         free(t);
@@ -120,6 +123,9 @@ static void check_job_unit(JobRun *t) {
                 if (t->alive)
                         call_on_job_unit(t, "UnrefUnit");
                 t->alive = false;
+                unit_state_done(&t->end);
+                t->end = state;
+                state = (UnitState){};
                 return decide_from_log(t);
         }
         if (!t->alive) { /* of an earlier daemon, whose reference went with its connection */
@@ -142,6 +148,18 @@ static void begin_attempt(JobRun *t, const char *verb) {
         start_job_unit(t);
 }
 
+/* The worker has not recorded why the job stops here, so systemd and the journal are asked. */
+static void explain_unit_end(JobRun *t) {
+        _cleanup_free_ char *failure = NULL;
+        char status[UNIT_STATUS_SIZE];
+
+        if (t->error || !*unit_failure_status(&t->end, status))
+                return;
+
+        failure = unit_failure_text(t->unit, &t->end);
+        (void) fail(&t->error, -EIO, "%s; see \"journalctl -u %s\"", error_text(failure, -ENOMEM), t->unit);
+}
+
 /* There is no unit (any more): the log says what to do. */
 static void decide_from_log(JobRun *t) {
         _cleanup_free_ char *reason = NULL, *error = NULL;
@@ -162,6 +180,7 @@ static void decide_from_log(JobRun *t) {
         case TXN_EMPTY:
                 if (j->attempts == 0 && !j->cancel)
                         return begin_attempt(t, "run");
+                explain_unit_end(t);
                 if (!t->error)
                         (void) fail(&t->error, -EIO, "see \"journalctl -u %s\"", t->unit);
                 break;
@@ -170,6 +189,7 @@ static void decide_from_log(JobRun *t) {
         case TXN_FORWARD:
                 if (j->attempts < JOB_ATTEMPTS_MAX)
                         return begin_attempt(t, "recover");
+                explain_unit_end(t);
                 break;
         case TXN_STUCK:
                 if (j->recover) {

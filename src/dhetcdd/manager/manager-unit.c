@@ -7,6 +7,7 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "bus/unit-properties.h"
+#include "bus/units/unit-io.h"
 #include "manager-internal.h"
 
 #define STOP_TIMEOUT_USEC (20 * 60 * USEC_PER_SEC) /* a whole rollback, with restarts of members, fits into it */
@@ -76,21 +77,22 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
         unit_property(&p, "After", "as", 2, "network.target", "dbus.service");
         if (!streq(verb, "follow"))
                 unit_property(&p, "AddRef", "b", 1); /* kept until the daemon has seen its end */
-        unit_property_writable(&p, (char *[]){ (char *) DHETCD_STATE_DIR, NULL });
+        unit_property_writable(&p, (char *[]){ (char *) DHETCD_STATE_DIR, (char *) "-" UNIT_IO_DIR, NULL });
         return unit_properties_close(&p, ret);
 }
 
-int probe_unit_message(sd_bus *bus, const char *id, const char *request, int fd, sd_bus_message **ret) {
+int probe_unit_message(sd_bus *bus, const char *id, const char *request, const char *output, sd_bus_message **ret) {
         UnitProperties p;
         int r;
 
         r = open_worker(bus, "probe", id, "Checking the etcd cluster", &p);
         if (r < 0)
                 return r;
-        unit_property(&p, "Type", "s", "exec");
+        unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "AddRef", "b", 1);
         unit_property(&p, "ExecStart", "a(sasb)", 1, worker, 3, worker, "probe", request, 0);
-        unit_property(&p, "StandardOutputFileDescriptor", "h", fd);
-        unit_property(&p, "RuntimeMaxUSec", "t", PROBE_USEC);
+        unit_property_output(&p, output);
+        unit_property(&p, "TimeoutStartUSec", "t", PROBE_USEC);
         unit_property_writable(&p, NULL);
         return unit_properties_close(&p, ret);
 }

@@ -1,34 +1,32 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* DH_ADMIN_USER: the vendor's dh_users is a piece of shell that sets it, so a shell must read it: one of its own, with
- * fixed arguments. User and group ids are asked there too, since a name service may need a network. */
+/* DH_ADMIN_USER: the vendor's dh_users is a piece of shell that sets it, so a shell must read it: read-users, in a unit
+ * of its own. User and group ids are asked there too, since a name service may need a network.
+ *
+ * That unit has no rights. Only where it has met a closed file, and root would run the vendor's scripts anyway, does a
+ * second unit try with the right to read. */
 
+#include <sys/stat.h>
+
+#include "basic/config.h"
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
+#include "deephaven/vendor-scripts.h"
+#include "disk/data-path.h"
 #include "host/command.h"
 #include "host/method.h"
 
 #define USERS_TIMEOUT (30 * USEC_PER_SEC)
-#define OUTPUT_SIZE_MAX 1024U
-#define LINES 4U
+#define OUTPUT_SIZE_MAX 16384U
 
-/* systemd takes "$$" for a dollar: one alone it would replace itself. */
-static const char *const command[] = {
-        "/bin/bash",
-        "--noprofile",
-        "--norc",
-        "-c",
-        /* In a shell of its own: a function that it calls "id" must not say who etcd is. */
-        "u=$$(source \"$$1\" >/dev/null 2>&1; printf '%s' \"$${DH_ADMIN_USER-}\")\n"
-        "g=$$(getent group -- \"$$u\" 2>/dev/null) && g=$${g#*:*:} && g=$${g%%:*} || g=$$(id -g -- \"$$u\" "
-        "2>/dev/null)\n"
-        "printf '%s\\n' \"$$u\" \"$$(id -u -- \"$$u\" 2>/dev/null)\" \"$$g\" \"$$(id -u -- etcd 2>/dev/null)\"\n",
-        "dh_users",
-        DH_USERS_FILE,
-        NULL,
-};
+/* The output of read-users. The pointers lead into `text`. */
+typedef struct Reading {
+        char text[OUTPUT_SIZE_MAX];
+        const char *name, *uid, *gid, *etcd_uid;
+        const char *closed; /* a file or folder that exists, that dh_users has used, and that it could not read */
+} Reading;
 
 /* ---- reading ---- */
 
@@ -72,10 +70,140 @@ static int read_known_admin(const json_t *known, AdminUser *ret) {
         return ret->name ? 1 : -ENOMEM;
 }
 
+static bool has_content(const char *path) {
+        struct stat st;
+
+        return stat(path, &st) >= 0 && (S_ISDIR(st.st_mode) || (S_ISREG(st.st_mode) && st.st_size > 0));
+}
+
+static bool has_ids(const Reading *reading) {
+        return *reading->uid && *reading->gid && *reading->etcd_uid;
+}
+
+/* With a `user`, only the ids are looked up. With `hidden`, the unit may read all but secrets and these paths. */
+static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Reading *ret, char **reterr) {
+        static const char reader[] = DHETCD_LIBEXEC_DIR "/read-users", file[] = DH_USERS_FILE;
+        const char *const argv[] = { "/bin/bash", "--noprofile", "--norc", reader, file, user, NULL };
+        const Command command = { hidden ? "users-private" : "users", "Who is DH_ADMIN_USER", argv, USERS_TIMEOUT,
+                                  .hidden = hidden };
+        char *rest = ret->text;
+        int r;
+
+        r = command_run(bus, &command, ret->text, sizeof(ret->text), reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s cannot be sourced", DH_USERS_FILE);
+
+        ret->name = strsep(&rest, "\n");
+        ret->uid = strsep(&rest, "\n");
+        ret->gid = strsep(&rest, "\n");
+        ret->etcd_uid = strsep(&rest, "\n");
+        if (!ret->etcd_uid)
+                return fail(reterr, -EBADMSG, "%s cannot be sourced; try: bash -xc 'source %s'", DH_USERS_FILE,
+                            DH_USERS_FILE);
+
+        do
+                ret->closed = strsep(&rest, "\n");
+        while (ret->closed && !has_content(ret->closed));
+        return 0;
+}
+
+static int take_reading(const Reading *reading, AdminUser *ret, char **reterr) {
+        if (!user_is_plausible(reading->name))
+                return fail(
+                        reterr, -ENODATA,
+                        "%s sets no DH_ADMIN_USER that is the name of a user. dhetcd reads it in a sandbox, without "
+                        "network and home directories; compare: bash -xc 'source %s'",
+                        DH_USERS_FILE, DH_USERS_FILE);
+        if (parse_id(reading->uid, &ret->uid) < 0 || parse_id(reading->gid, &ret->gid) < 0)
+                return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, is not known on this host; see: id %s",
+                            reading->name, DH_USERS_FILE, reading->name);
+
+        ret->has_etcd = parse_id(reading->etcd_uid, &ret->etcd_uid) >= 0;
+        ret->name = strdup(reading->name);
+        return ret->name ? 0 : -ENOMEM;
+}
+
+/* ---- files that are closed to other accounts ---- */
+
+/* Lists the secrets that this host's settings and links put elsewhere than units/unreadable.conf expects. */
+static int list_secrets(char ***ret, char **reterr) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_strv_ char **secrets = NULL;
+        DataPlace data;
+        int r;
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        const char *const paths[] = {
+                DHETCD_STATE_DIR,       DH_ETCD_DATA_ROOT,
+                DH_ETCD_DATA_PARENT,    DH_ETCD_LATEST,
+                config->data_directory, config->ssh_identity_file,
+                config->etcd_key_file,  data_place_find_own(&data, NULL) >= 0 ? data.path : NULL
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
+                _cleanup_free_ char *real = paths[i] ? realpath(paths[i], NULL) : NULL;
+
+                if (!real)
+                        continue;
+
+                r = strv_append(&secrets, real);
+                if (r < 0)
+                        return r;
+        }
+        if (!secrets)
+                return fail(reterr, -ENOENT, "%s was not found", DHETCD_STATE_DIR);
+
+        *ret = TAKE_PTR(secrets);
+        return 0;
+}
+
+static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, char **reterr) {
+        _cleanup_strv_ char **secrets = NULL;
+        Reading second, ids;
+        int r;
+
+        r = list_secrets(&secrets, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_reader(bus, NULL, secrets, &second, reterr);
+        if (r < 0)
+                return r;
+
+        if (!user_is_plausible(second.name) && second.closed && !user_is_plausible(first->name))
+                return fail(
+                        reterr, -EACCES,
+                        "%s sets no DH_ADMIN_USER without %s, which dhetcd hides from it among this host's secrets. "
+                        "Set DH_ADMIN_USER in a file of root in /etc/sysconfig/deephaven, or in dh_users itself",
+                        DH_USERS_FILE, SHORT(second.closed));
+        if (!user_is_plausible(second.name))
+                return take_reading(first, ret, reterr);
+        if (has_ids(&second))
+                return take_reading(&second, ret, reterr);
+
+        /* The sockets of name services are hidden from the second unit. */
+        r = run_reader(bus, second.name, NULL, &ids, reterr);
+        if (r < 0)
+                return r;
+
+        /* Everybody may read a job's messages, and a name that is no user's may come from any closed file. */
+        if (!*ids.uid && !streq(ids.name, first->name))
+                return fail(
+                        reterr, -ESRCH,
+                        "DH_ADMIN_USER of %s is not known on this host; see: bash -c 'source %s; id $DH_ADMIN_USER'",
+                        DH_USERS_FILE, DH_USERS_FILE);
+
+        return take_reading(&ids, ret, reterr);
+}
+
+/* ---- all of it ---- */
+
 int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **reterr) {
-        static const Command c = { "users", "Who is DH_ADMIN_USER", command, USERS_TIMEOUT };
-        char text[OUTPUT_SIZE_MAX + 1], *lines[LINES] = {}, *rest = text;
         _cleanup_free_ char *why = NULL;
+        Reading first;
         int r;
 
         r = read_known_admin(known, ret);
@@ -83,24 +211,21 @@ int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **ret
                 return r < 0 ? r : 0;
         if (path_exists(DH_USERS_FILE) <= 0)
                 return fail(reterr, -ENOENT, "%s is not there; install Deephaven on this host first", DH_USERS_FILE);
-        r = command_run(bus, &c, text, sizeof(text), &why);
+
+        r = run_reader(bus, NULL, NULL, &first, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be sourced: %s", DH_USERS_FILE, error_text(why, r));
-        for (size_t i = 0; i < LINES; i++) {
-                lines[i] = strsep(&rest, "\n");
-                if (!lines[i])
-                        return fail(reterr, -EBADMSG, "%s cannot be sourced; try: bash -xc 'source %s'", DH_USERS_FILE,
-                                    DH_USERS_FILE);
-        }
-        if (!user_is_plausible(lines[0]))
-                return fail(reterr, -ENODATA, "%s sets no DH_ADMIN_USER that is the name of a user; correct it",
-                            DH_USERS_FILE);
-        if (parse_id(lines[1], &ret->uid) < 0 || parse_id(lines[2], &ret->gid) < 0)
-                return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, is not known on this host; see: id %s",
-                            lines[0], DH_USERS_FILE, lines[0]);
-        ret->has_etcd = parse_id(lines[3], &ret->etcd_uid) >= 0;
-        ret->name = strdup(lines[0]);
-        return ret->name ? 0 : -ENOMEM;
+                return r;
+        if (user_is_plausible(first.name) && !first.closed)
+                return take_reading(&first, ret, reterr);
+
+        r = vendor_scripts_check(&why);
+        if (r >= 0)
+                return read_with_rights(bus, &first, ret, reterr);
+        if (first.closed && !user_is_plausible(first.name))
+                return fail(reterr, -EACCES, "DH_ADMIN_USER is unknown, since reading %s takes root's rights: %s",
+                            SHORT(first.closed), error_text(why, r));
+
+        return take_reading(&first, ret, reterr);
 }
 
 int admin_user_need_etcd(const AdminUser *a, char **reterr) {

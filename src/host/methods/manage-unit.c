@@ -15,6 +15,7 @@
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
+#include "bus/units/unit-failure.h"
 #include "host/stop.h"
 #include "host/unit-files.h"
 
@@ -151,6 +152,7 @@ static int start_election_unit(const Call *c, const json_t *alone, char **reterr
         if (r < 0)
                 return r;
         unit_property_command(&p, argv, NULL);
+        unit_property(&p, "AddRef", "b", 1);
         unit_property(&p, "User", "s", "etcd");
         unit_property(&p, "BindsTo", "as", 1, own);
         unit_property(&p, "RuntimeMaxUSec", "t", call_timeout(c));
@@ -158,6 +160,19 @@ static int start_election_unit(const Call *c, const json_t *alone, char **reterr
         unit_property_step_fields(&p, c->job, c->step, c->address, ELECTION_UNIT);
         r = unit_properties_close(&p, &m);
         return r < 0 ? r : unit_call(c->bus, m, ELECTION_UNIT, ELECTION_START_TIMEOUT, NULL, reterr);
+}
+
+/* The unit reports its own failures, unless its program never ran. */
+static void report_election_failure(const Call *c) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *failure = NULL;
+
+        if (unit_read_state(c->bus, ELECTION_UNIT, &state, NULL) < 0 || !unit_failed_in_setup(&state))
+                return;
+
+        failure = unit_failure_text(ELECTION_UNIT, &state);
+        call_event(c, EVENT_WARNING, LOG_NOTICE, "etcd had to wait for its election timeout: %s",
+                   error_text(failure, -ENOMEM));
 }
 
 int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
@@ -168,5 +183,9 @@ int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 call_event(c, EVENT_WARNING, LOG_NOTICE, "etcd will wait for its election timeout: %s",
                            r == -EEXIST ? ELECTION_UNIT " is masked or in use" : error_text(why, r));
-        return manage_unit(c, call_string(c, "verb"), call_timeout(c), reterr);
+
+        r = manage_unit(c, call_string(c, "verb"), call_timeout(c), reterr);
+        if (alone)
+                report_election_failure(c);
+        return r;
 }

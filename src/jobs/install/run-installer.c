@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A program of the installer as a transient unit, whose output comes through a pipe: it is complete when the unit has
+/* A program of the installer as a transient unit, whose output comes through a FIFO: it is complete when the unit has
  * ended. It also has a terminal, as when an operator runs it, since sudo may require one. Nobody types there: whatever
  * asks a question reads the end of the file. */
 
@@ -19,6 +19,8 @@
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
+#include "bus/units/unit-failure.h"
+#include "bus/units/unit-io.h"
 
 #define LINE_MAX_BYTES 8192U
 #define STOP_USEC (10 * USEC_PER_SEC)    /* from SIGTERM to SIGKILL */
@@ -40,6 +42,7 @@ struct Run {
         const char *unit;
         sd_bus *bus;
         uint64_t timeout; /* what is left until its deadline */
+        UnitIo fifo;      /* it owns the descriptor of `pipe` */
         Stream pipe, terminal;
         int terminal_peer; /* the program's end; while it is open here, the terminal does not hang up */
         char terminal_path[64];
@@ -48,7 +51,7 @@ struct Run {
 };
 
 static void run_done(Run *r) {
-        closep(&r->pipe.fd);
+        unit_io_done(&r->fifo);
         closep(&r->terminal.fd);
         closep(&r->terminal_peer);
 }
@@ -156,14 +159,15 @@ static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *use
 
 /* ---- the unit ---- */
 
-static int installer_unit_message(const Run *r, const Program *p, int output, sd_bus_message **ret) {
+static int installer_unit_message(const Run *r, const Program *p, sd_bus_message **ret) {
         static const char launcher[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *title = format("Deephaven installer: %s (job %s)", p->name, r->w->job),
-                            *worker = format(DHETCD_JOB_UNIT, r->w->job), *field = format("DHETCD_JOB=%s", r->w->job);
+                            *worker = format(DHETCD_JOB_UNIT, r->w->job), *field = format("DHETCD_JOB=%s", r->w->job),
+                            *output = format("DHETCD_OUTPUT=%s", r->fifo.path);
         UnitProperties u;
         int k;
 
-        if (!title || !worker || !field)
+        if (!title || !worker || !field || !output)
                 return -ENOMEM;
         k = unit_properties_open(r->bus, r->unit, title, &u);
         if (k < 0)
@@ -174,9 +178,7 @@ static int installer_unit_message(const Run *r, const Program *p, int output, sd
         unit_property(&u, "TimeoutStopUSec", "t", (uint64_t) STOP_USEC);
         unit_property(&u, "BindsTo", "as", 1, worker); /* if that stops, PID 1 stops this one */
         unit_property(&u, "StandardInput", "s", "null");
-        unit_property(&u, "Environment", "as", 1, "TERM=dumb");
-        unit_property(&u, "StandardOutputFileDescriptor", "h", output);
-        unit_property(&u, "StandardErrorFileDescriptor", "h", output);
+        unit_property(&u, "Environment", "as", 2, "TERM=dumb", output);
         unit_property(&u, "User", "s", p->user);
         unit_property(&u, "WorkingDirectory", "s", p->dir);
         unit_property_log_fields(&u, (const char *const[]){ field, NULL });
@@ -198,15 +200,13 @@ static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr)
 
 static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        _cleanup_close_ int output = -EBADF;
-        int fds[2], k;
+        int k;
 
-        if (pipe2(fds, O_CLOEXEC) < 0)
-                return -errno;
-        r->pipe.fd = fds[0];
-        output = fds[1];
-        if (fcntl(r->pipe.fd, F_SETFL, O_NONBLOCK) < 0)
-                return -errno;
+        k = unit_io_open_fifo(r->unit, p->uid, &r->fifo, reterr);
+        if (k < 0)
+                return k;
+
+        r->pipe.fd = r->fifo.fd;
         k = sd_event_add_io(event, NULL, r->pipe.fd, EPOLLIN, on_output, &r->pipe);
         if (k < 0)
                 return k;
@@ -223,17 +223,20 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
                            "\"%s\" runs without a terminal, which sudo may require: %s", p->argv[0], strerror(-k));
         }
 
-        k = installer_unit_message(r, p, output, &m);
+        k = installer_unit_message(r, p, &m);
         if (k < 0)
                 return k;
         return unit_run(r->bus, m, r->unit, r->timeout + STOP_TIMEOUT, ret_result, reterr);
 }
 
-static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, char **reterr) {
+static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, const char *why,
+                                     char **reterr) {
         bool by_signal = streq(state->result, "signal") || streq(state->result, "core-dump");
 
         if (r->canceled)
                 return fail(reterr, -ECANCELED, "\"%s\" was canceled; what it had done so far stays", p->argv[0]);
+        if (why && unit_failed_in_setup(state))
+                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why);
         if (streq(state->result, "timeout"))
                 return fail(reterr, -ETIME, "\"%s\" had not ended after %llu s, and was ended", p->argv[0],
                             (unsigned long long) (r->timeout / USEC_PER_SEC));
@@ -250,6 +253,7 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
         _cleanup_(run_done) Run run = { .w = w,
                                         .unit = unit,
                                         .timeout = p->deadline > now ? p->deadline - now : 1, /* 0 would be no limit */
+                                        .fifo = UNIT_IO_NONE,
                                         .pipe = { .run = &run, .fd = -EBADF },
                                         .terminal = { .run = &run, .fd = -EBADF },
                                         .terminal_peer = -EBADF,
@@ -272,7 +276,7 @@ int program_run(Work *w, const Program *p, InstallerOutput *output, char **reter
 
         k = unit_read_state(bus, unit, &state, reterr);
         if (k >= 0 && (r < 0 || !streq(state.result, "success")))
-                k = explain_installer_failure(&run, p, &state, reterr);
+                k = explain_installer_failure(&run, p, &state, why, reterr);
         if (run.canceled && k >= 0) /* too late for it, and read from the descriptor: the next step shall heed it */
                 (void) kill(getpid(), SIGTERM);
         (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL, NULL, "s",
