@@ -70,6 +70,9 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	The file system of a member's data lacks room for seven WAL files of 64 MiB, two more than it has at least, and for the database to grow
 	by a quarter or 64 MiB; the database has reached nine tenths of _quota-backend-bytes_.
 
+*database-fragmented*
+	At least half of a member's database, and 32 MiB, is unused. *dhetcd defrag* gives it back.
+
 *not-checked*
 	A check could not be made, for example on a host with an older dhetcd. The evidence says which, and why.
 
@@ -107,7 +110,7 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	_force-new-cluster_ is on.
 
 *certificate-ends*, *certificate-ended*
-	A certificate, or a CA, of a member's config.yaml expires within 30 days; it has expired, or is not valid yet.
+	A certificate, or a CA, of a member's config.yaml expires within 60 days; it has expired, or is not valid yet. *dhetcd renew* makes new ones.
 
 *lock-left*
 	A host is locked by a job that is not open on its own host. Where that host does not answer, that is not known.

@@ -140,6 +140,34 @@ additions. Should it run again by then, it stays, and the job is rolled back.
 With four members and a new CA, *remove-dead-early* removes the dead one before *trust-new-ca*: while it counts, the quorum is three, and
 each restart of a living member would stop all writes. A dead member is never added again, so a job that goes back after either step has *failed*.
 
+# DEFRAGMENTING
+
+*dhetcd defrag* chooses the members (*defrag-probe*), locks their hosts (*lock*), checks that each has *etcdutl* (*defrag-check*), and saves a
+*backup*. With *--compact*, *compact* discards the history. Then *defrag* takes one member at a time: its host stops etcd, copies the database,
+has *etcdutl* defragment the copy, compares the hashes of the copy's data before and after, renames the copy into place, and starts etcd. All work on the
+files is done as etcd's user. Online defragmentation is not used: it can corrupt data before etcd 3.4.38 and 3.5.23. *disarm* clears
+the alarm NOSPACE if every database is below 95 % of its quota, and *verify* checks members, data and clients.
+
+A job that fails or is interrupted before the last member is done goes back: every member runs again, with its old database or with the
+defragmented one. If it has compacted the history by then, it has *failed*.
+
+# RENEWING CERTIFICATES
+
+*dhetcd renew* checks the members (*renew-probe*), locks their hosts (*lock*), and has the generator make a package (*generate*). In
+*renew-prepare* each host unpacks it on copies. Up to here the job can be refused: for a certificate with another issuer's name than the
+generator's, one that is not valid for the clients' _authority_, or a generator that uses a CA again which expires within 60 days.
+
+After a *backup* comes the first phase, *renew-trust*: members and clients trust the new certificates beside the old ones, each host gets the
+new package, and for a new CA the members are restarted one at a time. In the second phase *renew-members* replaces the content of the
+certificates and keys of one member after the other, without a restart, and every host tries its clients and peers after each. _config.yaml_
+does not change. For a moment the certificate's file is a link to the key's, so that one rename changes both. *renew-clients* does the same for
+client certificates. *renew-gate* checks once more, and is the point of no return. *renew-finish* and *renew-retire* drop the old CA, except from
+a file that verifies client certificates; a running etcd trusts it until its next restart.
+
+If a member's certificate or CA has expired, or will within 15 minutes, a member that restarts alone could not rejoin. Then the files are
+changed on all hosts, *renew-restart* restarts all members together after the point of no return, and only *verify* can try the clients. Where etcd gives no
+member list, the members are those of _initial-cluster_, on which all hosts must agree. There is no backup then.
+
 # OUTAGES
 
 The cluster takes no writes while a voter restarts that the quorum needs: one of one or two voters, or one of the two living voters of three.

@@ -105,17 +105,17 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 
 *cluster*
 	Show the members of the cluster and their status: ID, name, address, role ("voter" where it does not say whether it leads),
-	version, size of the database, applied raft index and how far it is behind the highest, and health: "healthy", "no answer",
+	version, size of the database and how much of it is in use, applied raft index and how far it is behind the highest, and health: "healthy", "no answer",
 	"not started", "no leader", "lagging" (more than 1000 entries), "alarm", or "other member" (another one answers there). A
 	member that does not answer is a row that says so, and the cause is below the table. Of the client URLs that a member
 	advertises, the first one is used where that member answers. An alarm is explained, with the commands that clear it: it takes
 	no vote away. The quorum is called lost only where most voters answer at none of their URLs. Where there is no quorum, the list is
 	what one member alone knows; where nobody answers, the endpoints of the root client. On a terminal that is too narrow the
-	columns VERSION and ADDRESS are left out. The exit code is 0 when all are healthy, else 1. polkit asks for
+	columns IN USE, VERSION and ADDRESS are left out. The exit code is 0 when all are healthy, else 1. polkit asks for
 	*org.dhetcd1.inspect*.
 
-*plan* _NODE_..., *check* _NODE_..., *plan remove* _NODE_, *plan replace* _OLD_ _NEW_
-	Show what *add*, *remove* or *replace* with the same options would do: the members, every step with its hosts, what is restarted and why or why
+*plan* _NODE_..., *check* _NODE_..., *plan remove* _NODE_, *plan replace* _OLD_ _NEW_, *plan defrag*, *plan renew*
+	Show what *add*, *remove*, *replace*, *defrag* or *renew* with the same options would do: the members, every step with its hosts, what is restarted and why or why
 	not, the outage and the time to expect, what its rollback comes to, and what is known to go wrong with this version of etcd.
 	On a narrow terminal the hosts are cut off first.
 	"perhaps" is what only shows when the vendor's script has run. Nothing is changed on any host. The exit code is 1 where
@@ -161,6 +161,21 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 	the job ends as *failed*, and the cluster lacks the dead member alone. _NEW_ may be the address of _OLD_, where that host was installed
 	anew. There is no rollback. Asks on a terminal, see *--yes*. polkit asks for *org.dhetcd1.replace-node*.
 
+*defrag*
+	Give the unused space of the members' databases back, after a backup: one member at a time and while it is stopped, the leader last and
+	after it has handed over. A member that would gain less than a tenth of its database or 16 MiB is left alone, and so is a dead one.
+	Refused where the quorum cannot spare a member because another is dead, or a disk has no room for two copies of the database. With one or two
+	members the cluster takes no writes meanwhile, and the plan says so. The alarm NOSPACE is cleared once no database is at its quota; if one
+	still is, the job has *failed*. Asks on a terminal, see *--yes*. polkit asks for *org.dhetcd1.defrag*. See *dhetcd-steps*(7).
+
+*renew*
+	Give all members, and the clients on their hosts, new certificates from the vendor's generator. First everybody trusts the old and the
+	new ones; then one member after the other changes, and every client is tried. If _cluster.cnf_ has hosts outside the job whose clients must
+	learn a new CA, the job ends after the first phase, with exit code 0, and says what to run; see *--continue*. If a certificate has
+	expired, all members are restarted together, and the plan announces that outage. Refused where a member is dead, or its certificate has
+	another issuer than the generator's. There is no rollback afterwards. Asks on a terminal, see *--yes*. polkit asks for
+	*org.dhetcd1.renew*. See *dhetcd-steps*(7).
+
 *backup*
 	Save a snapshot of etcd's data on this host, as a job: any host with a member will do, and the cluster needs a leader, no more, which need
 	not answer this host. No host is
@@ -187,7 +202,7 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 *report* _JOB_
 	Write all that is known of a job to standard output, as one HTML page that needs no other file and runs no script: the
 	result, a timeline of its steps, of what was done on each host, of restarts, of when the cluster took no writes (a voter restarted that the
-	quorum needed) and of how far the learner was behind, every
+	quorum needed), of the fault tolerance and of how far the learner was behind, every
 	step with its hosts and hashes, what *show* has of files, and the lines of the journal. *--json=* gives the same as data. Who may not read the
 	journal gets the job's record alone. Redirect it: *dhetcd report* _JOB_ > _FILE_.html
 
@@ -264,7 +279,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	one is refused (exit code 1). Where the cluster has changed meanwhile, it is examined again before anything is done.
 
 *--no-block*
-	With *add*, *remove*, *backup*, *replace*, *rescue*, *doctor --fix*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
+	With *add*, *remove*, *backup*, *replace*, *rescue*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
 
 *--restart=*_needed_|_always_
 	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: restart running members only where they have to trust a new CA, or all of them, as the vendor's page does.
@@ -296,6 +311,20 @@ An option is refused (exit code 2) by a verb that does not take it.
 
 *--force*
 	With *rollback*: also when files were changed since. These files stay as they are.
+	With *defrag*: also members that would gain little. With *renew*: also certificates of another issuer than the generator's; their CA
+	stays trusted. With *plan* and *check*: as with these two.
+
+*--compact*
+	With *defrag*, *plan* and *check*: discard the history of all keys first, and defragment every member. That cannot be undone: a client that
+	watches or reads from an older revision gets an error.
+
+*--first-phase*
+	With *renew*, *plan* and *check*: end once members and clients trust the new certificates, also where no host is outside the job. That
+	leaves time to restart processes that have read the old files.
+
+*--continue*
+	With *renew*, *plan* and *check*: do the second phase, with the certificates of the first and on the same host. All clients must
+	have the new files by then.
 
 *--without=*_ADDRESS_, *--all*, *--takeover*
 	With *recover*: see above.
@@ -312,7 +341,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *trust*: accept the key with this fingerprint, as *ssh-keygen -l* prints it, and no other, without asking.
 
 *--yes*
-	With *trust*: accept what the host offers without asking. Only where nobody can be between you and the host. With *remove*, *replace* and *rollback*: do not ask.
+	With *trust*: accept what the host offers without asking. Only where nobody can be between you and the host. With *remove*, *replace*, *defrag*, *renew* and *rollback*: do not ask.
 
 *--list*
 	With *trust* and *backup*: see above.

@@ -42,6 +42,9 @@ each call, in a sandboxed transient unit:
 *dhetcd-connect-*_PID_*.service*
 	Of the *preflight* of a host with dhetcd 1.0. It tries a TCP connection to the etcd ports of other nodes, and sends nothing.
 
+*dhetcd-etcd-defrag-*_JOB_*-*_STEP_*.service*
+	Runs as the user of *dh-etcd* while that is stopped, and defragments a copy of its database. A start of *dh-etcd* ends it first.
+
 *dhetcd-etcd-election.service*
 	With *EarlyElection=yes*: runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
 	*dhetcd-steps*(7).
@@ -192,6 +195,10 @@ _/etc/dhetcd/dhetcd.conf_
 
 *org.dhetcd1.backup*
 	Save a snapshot of etcd's data on this host, and cancel that again. Details: *nodes* (this host), *kind*.
+
+*org.dhetcd1.defrag*, *org.dhetcd1.renew*
+	Defragment the members; renew their certificates; and cancel that again. Details: *nodes* (this host), *kind*. The group _dhetcd_ has
+	neither.
 
 *org.dhetcd1.rescue*
 	Make this member a cluster of its own where the quorum is lost, and cancel that again. Details: *nodes* (this host), *job* (the stuck one that it

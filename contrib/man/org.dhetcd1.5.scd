@@ -39,13 +39,19 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 
 	*old* (s, required): the address of the member that leaves
 
+	Of "defrag" and "renew", which take no nodes, and do what the verbs and options of these names do:
+
+	*compact* (b, false; of "defrag")++
+*first-phase*, *continue* (b, false; of "renew")++
+*force* (b, false)
+
 	Of "rescue":
 
 	*yes-i-lose-quorum* (b, false): without it the job ends as "refused", and its lines in the journal are the plan++
 *job* (s): the stuck job that has locked this host and ends with the rescue++
 *from-snapshot* (s): a job of this host, or the absolute path of a snapshot of etcd
 
-	polkit: *org.dhetcd1.add-node*, *org.dhetcd1.install* ("grow", too), *org.dhetcd1.remove-node*, *org.dhetcd1.backup*, *org.dhetcd1.replace-node*, *org.dhetcd1.rescue* or *org.dhetcd1.repair*
+	polkit: *org.dhetcd1.add-node*, *org.dhetcd1.install* ("grow", too), *org.dhetcd1.remove-node*, *org.dhetcd1.backup*, *org.dhetcd1.defrag*, *org.dhetcd1.renew*, *org.dhetcd1.replace-node*, *org.dhetcd1.rescue* or *org.dhetcd1.repair*
 
 *Probe*() → (_s_ json)
 	The members of the cluster and their status, as *dhetcd --json=short cluster* prints them, below *cluster*; or *error*, where
@@ -54,7 +60,7 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 	polkit: *org.dhetcd1.inspect*
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
-	What *StartJob* with the same arguments would do, for "add", "remove" and "replace": *cluster* as above, *nodes*, *refused*, *cause* (or null), *hazards*, and, where
+	What *StartJob* with the same arguments would do, for "add", "remove", "replace", "defrag" and "renew": *cluster* as above, *nodes*, *refused*, *cause* (or null), *hazards*, and, where
 	it would not be refused, *steps* and *seconds*, *outage_seconds*, *members_after*. Nothing is changed on any host.
 	polkit: *org.dhetcd1.inspect*
 
@@ -133,7 +139,7 @@ others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which
 *ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Survey* tries this
 host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives the
 job that has locked this member its shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
-*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *ManageUnit* and *Undo* do
+*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 
 One of them is for root at a terminal, too:

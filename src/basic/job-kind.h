@@ -17,6 +17,8 @@
         X(REMOVE, remove)     /* a member from the cluster, alive or dead */                                           \
         X(REPLACE, replace)   /* the same, and a new node in its place */                                              \
         X(REHEARSE, rehearse) /* an addition, tried without touching the cluster */                                    \
+        X(DEFRAG, defrag)     /* of every member's database; its one node is this host */                              \
+        X(RENEW, renew)       /* of every member's certificates; its one node is this host */                          \
         X(BACKUP, backup)     /* of etcd's data; its one node is this host, which keeps it */
 
 #define X(NAME, name) JOB_##NAME,
@@ -46,6 +48,7 @@ typedef struct JobTraits {
         const char *doing;   /* "adding etcd node"; for job_phrase(), like the next one */
         const char *noun;    /* "addition of etcd node" */
         const char *job_did; /* how a job ended well, "added to the etcd cluster" */
+        const char *confirm; /* on a terminal the verb shows the plan and this sentence, and asks; NULL: it does not */
 
         const char *synopsis, *help; /* of a verb that only starts it; NULL if its verb does more, in cli/dhetcd.c */
 } JobTraits;

@@ -33,7 +33,7 @@ static const Verb own_verbs[] = {
         { "add", 1, -1, verb_add, "add NODE...", "Add hosts to the etcd cluster", offer_nodes },
         { "cluster", 0, 0, verb_cluster, "cluster", "Show the members of the cluster and their status" },
         { "plan", 1, -1, verb_plan, "plan NODE...",
-          "Show what \"add\" would do; also: plan remove NODE, plan replace OLD NEW", offer_for_plan },
+          "Show what \"add\" would do; also: plan remove|replace|defrag|renew ...", offer_for_plan },
         { "check", 1, -1, verb_plan, "check NODE...", "The same as plan", offer_for_plan },
         { "doctor", 0, 0, verb_doctor, "doctor", "Find what is wrong, and what fixes it" },
         { "schedule", 0, -1, verb_schedule, "schedule NODE...", "Add them at a date (--on); without NODE: list",

@@ -117,7 +117,8 @@ void offer_for_plan(const Typed *typed) {
         for (JobKind kind = 0; kind < _JOB_KIND_MAX && !*typed->arguments; kind++)
                 if (kind != JOB_ADD && job_traits(kind)->previews)
                         offer_words(typed, job_traits(kind)->name);
-        offer_nodes(typed);
+        if (job_traits(job_kind_from_string(*typed->arguments))->nodes_max > 0)
+                offer_nodes(typed);
 }
 
 void offer_for_cnf(const Typed *typed) {

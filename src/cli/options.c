@@ -33,14 +33,21 @@ const Option options[] = {
           .request = "require-odd" },
         { "until", REQUEST, "HH:MM", "Where not all nodes are promoted by then, all are rolled back",
           .text = &args.until },
-        { "no-block", "add rehearse remove replace rollback recover rescue doctor install grow backup", NULL,
-          "Do not wait for the end of the job; print its id", .clear = &args.block },
+        { "no-block", "add rehearse remove replace rollback recover rescue doctor install grow backup defrag renew",
+          NULL, "Do not wait for the end of the job; print its id", .clear = &args.block },
         { "on", "schedule", "DATE", "When, as systemd.time(7) has it: \"Sat 02:00\"", .text = &args.on },
         { "retry", "schedule", NULL, "Until it is done, at each such date", .set = &args.retry, .request = "retry" },
         { "rehearse", "schedule", NULL, "Rehearse the addition first; schedule it only if that succeeds",
           .set = &args.rehearse },
         { "no-check", "schedule", NULL, "Do not check everything now, too", .clear = &args.check },
-        { "force", "rollback", NULL, "Though files were changed since", .set = &args.force },
+        { "force", "rollback defrag renew plan check", NULL,
+          "Though files were changed, little is gained, or the issuer differs", .set = &args.force,
+          .request = "force" },
+        { "compact", "defrag plan check", NULL, "Discard the history of all keys first", .request = "compact" },
+        { "first-phase", "renew plan check", NULL, "Stop once everybody trusts the new certificates",
+          .request = "first-phase" },
+        { "continue", "renew plan check", NULL, "Go on after the first phase: all clients have the new files",
+          .request = "continue" },
         { "all", "recover", NULL, "Wait for all that a crash left open", .set = &args.all },
         { "takeover", "recover", NULL, "The job is another host's, which never comes back", .set = &args.takeover },
         { "without", "recover", "ADDRESS", "Leave out a host that never comes back", .text = &args.without,
@@ -50,7 +57,7 @@ const Option options[] = {
         { "from-snapshot", "rescue", "JOB|FILE", "Restore a snapshot instead of this member's data",
           .text = &args.from_snapshot, .offer = offer_snapshots },
         { "fix", "doctor", NULL, "Fix what is safe to fix, as one job", .set = &args.fix },
-        { "yes", "trust remove replace rollback", NULL, "Do not ask", .set = &args.yes },
+        { "yes", "trust remove replace rollback defrag renew", NULL, "Do not ask", .set = &args.yes },
         { "list", "trust backup", NULL, "Show the keys that are known, or the snapshots", .set = &args.list },
         { "fingerprint", "trust", "FP", "Accept this key (SHA256:...) alone, without asking",
           .text = &args.fingerprint },
@@ -91,7 +98,7 @@ static int key_of(size_t i) {
 }
 
 static int use(const Option *o) {
-        if (streq(o->verbs, REQUEST)) {
+        if (o->verbs && has_word(o->verbs, "plan")) {
                 _cleanup_free_ char *text = format("--%s%s%s", o->name, optarg ? "=" : "", optarg ?: "");
 
                 if (!text || strv_append(&args.request, text) < 0)

@@ -12,6 +12,7 @@
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "disk/own-address.h"
+#include "host/maintain/defrag.h"
 #include "host/reach/try-connect.h"
 #include "request.h"
 #include "host/scripts/script.h"
@@ -94,10 +95,13 @@ int main(int argc, char *argv[]) {
                 return script_exec(argv[2], argv + 3);
         if (argc >= 2 && streq(argv[1], "connect"))
                 return connect_all(argv + 2, (unsigned) argc - 2) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 5 && streq(argv[1], "defrag"))
+                return defrag_copy_main(argv[2], argv[3], argv[4]);
         if (argc != 2 && !is_unit) {
                 fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\n"
                                 "       dhetcd-host exec DEVICE SCRIPT [ARGUMENT]...\n"
                                 "       dhetcd-host connect [https://ADDRESS:PORT]...\n"
+                                "       dhetcd-host defrag check|run DATA-DIR PROGRAM\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return 2;
         }

@@ -145,6 +145,7 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
  *              where that is allowed. It, and /var/lib/etcd/dh, become etcd's and DH_ADMIN_USER's group's
  *   FillDataDirectory     "snapshot": JOB. With the etcd.snapshot of this host's JOB, as the data of a cluster of
  *              this member alone; without it, with a copy of what this step has moved aside
+ *   Defragment, Renew     src/host/maintain/defrag.c and renew.h
  *   OwnDataDirectory      the data directory, /var/lib/etcd/dh and all in them become etcd's, though they are in use */
 int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
                 char **reterr) _must_check_;

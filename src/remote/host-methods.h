@@ -43,6 +43,8 @@ typedef enum MethodFlags {
         X(PrepareDataDirectory, prepare_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                  \
         X(FillDataDirectory, fill_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                        \
         X(OwnDataDirectory, own_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                          \
+        X(Defragment, defragment, METHOD_DOES | METHOD_REPLAYED)                                                       \
+        X(Renew, renew, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                  \
         X(ManageUnit, manage_unit, METHOD_DOES | METHOD_REPLAYED)                                                      \
         X(Undo, undo, METHOD_DOES)
 

@@ -122,6 +122,7 @@ static void read_member(const json_t *entry, ViewMember *m) {
                 .error = copy_or_null(json_get_string(entry, "error")),
                 .status.cluster_id = (uint64_t) json_get_integer(entry, "cluster_id", CLUSTER_ID),
                 .status.db_size = (uint64_t) json_get_integer(entry, "db_size", 1000),
+                .status.db_size_in_use = (uint64_t) json_get_integer(entry, "db_size_in_use", 0),
                 .has_metrics = peers || json_object_get(entry, "quota"),
                 .metrics.quota = (uint64_t) json_get_integer(entry, "quota", 0),
                 .metrics.size = (uint64_t) json_get_integer(entry, "db_size", 1000),

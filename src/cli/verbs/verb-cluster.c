@@ -14,6 +14,7 @@ static const Column columns[] = {
         { "ROLE", "role" },
         { "VERSION", "version", .spare = true },
         { "DB SIZE", "db_size", CELL_BYTES, .right = true },
+        { "IN USE", "db_size_in_use", CELL_BYTES, .right = true, .spare = true },
         { "INDEX", "raft_applied_index", .right = true },
         { "LAG", "raft_lag", .right = true },
         { "HEALTH", "health", .colour = COLOUR_RED },

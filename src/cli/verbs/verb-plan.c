@@ -159,6 +159,11 @@ static void print_command(const char *kind, const json_t *v) {
         _cleanup_free_ char *nodes = json_join(json_object_get(v, "nodes"), " "),
                             *options = strv_join(args.request, " ");
 
+        if (job_traits(job_kind_from_string(kind))->nodes_max == 0) {
+                printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", options ?: "");
+                return;
+        }
+
         printf("Nothing was changed. To do it: dhetcd %s %s%s%s%s%s\n", kind, options ?: "", args.request ? " " : "",
                args.old ?: "", args.old ? " " : "", nodes ?: "NODE");
 }
@@ -239,10 +244,12 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
 int verb_plan(int argc, char **argv) {
         JobKind kind = job_kind_from_string(argv[1]);
         bool named = kind >= 0, replaces = named && job_find_option(kind, "old");
+        bool takes_nodes = !named || job_traits(kind)->nodes_max > 0;
 
-        if (argc < 2 + named + replaces || (replaces && argc > 4) || (named && !job_traits(kind)->previews)) {
-                fprintf(stderr,
-                        "dhetcd: The form is: dhetcd plan [add] NODE..., plan remove NODE or plan replace OLD NEW\n");
+        if (argc < 1 + named + replaces + takes_nodes || (replaces && argc > 4) || (!takes_nodes && argc > 2) ||
+            (named && !job_traits(kind)->previews)) {
+                fprintf(stderr, "dhetcd: The form is: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD "
+                                "NEW, plan defrag or plan renew\n");
                 return EXIT_USAGE;
         }
         if (replaces) {

@@ -73,16 +73,12 @@ int verb_rescue(int argc, char **argv) {
         return k == EXIT_DONE ? start_job_of_kind("rescue", NULL) : k;
 }
 
-/* What is removed does not come back: its plan is shown first. */
-static int ask_and_start(const char *kind, const char *old, char **nodes) {
-        _cleanup_free_ char *what =
-                format("%s leaves the etcd cluster for good: its etcd is stopped and disabled, its data "
-                       "moved aside there.",
-                       old);
+/* On a terminal the plan is shown first. */
+static int ask_and_start(const char *kind, const char *what, char **nodes) {
         int k = args.yes || !isatty(STDIN_FILENO) ? EXIT_DONE : plan_job(kind, nodes, 0, PLAN_ASK);
 
         if (k == EXIT_DONE)
-                k = confirm(what ?: old);
+                k = confirm(what);
         return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
 }
 
@@ -102,5 +98,15 @@ int verb_start(int argc, char **argv) {
                 args.old = *nodes++;
                 request_set("old", json_string(args.old));
         }
-        return job_traits(kind)->removes ? ask_and_start(argv[0], argv[1], nodes) : start_job_of_kind(argv[0], nodes);
+        if (job_traits(kind)->removes) {
+                _cleanup_free_ char *what =
+                        format("%s leaves the etcd cluster for good: its etcd is stopped and disabled, its data "
+                               "moved aside there.",
+                               argv[1]);
+
+                return ask_and_start(argv[0], what ?: argv[1], nodes);
+        }
+        if (job_traits(kind)->confirm)
+                return ask_and_start(argv[0], job_traits(kind)->confirm, nodes);
+        return start_job_of_kind(argv[0], nodes);
 }

@@ -40,6 +40,12 @@ static const char *const within[][2] = {
         { "FillDataDirectory", "ended" },
         { "OwnDataDirectory", "given" },
         { "OwnDataDirectory", "ended" },
+        { "Defragment", "stopped" },
+        { "Defragment", "replaced" },
+        { "Defragment", "ended" },
+        { "Renew", "made" },
+        { "Renew", "swapped" },
+        { "Renew", "ended" },
         { "ManageUnit", "ended" },
 };
 

@@ -9,6 +9,7 @@
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
 #include "disk/roots.h"
+#include "host/maintain/defrag.h"
 #include "host/places.h"
 #include "host/request.h"
 #include "host/scripts/elsewhere.h"
@@ -176,6 +177,9 @@ int undo_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
         r = transfer_restore_timeout(c, reterr);
+        if (r < 0)
+                return r;
+        r = defrag_forget(c, reterr);
         if (r < 0)
                 return r;
         r = first_snapshot(c, &first, reterr);

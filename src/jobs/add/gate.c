@@ -8,7 +8,13 @@
 
 #define GATE_TIMEOUT (10 * USEC_PER_SEC) /* a member that is restarted is back by then */
 
+typedef struct Gate {
+        Moment moment;
+        SurveyFlags flags;
+} Gate;
+
 static int try_gate(Work *w, void *userdata, char **reterr) {
+        const Gate *gate = userdata;
         _cleanup_(view_done) View v = {};
         int r;
 
@@ -21,19 +27,27 @@ static int try_gate(Work *w, void *userdata, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = judge_refusals(w, &v, MOMENT_GATE, reterr);
+        r = judge_refusals(w, &v, gate->moment, reterr);
         if (r < 0)
                 return r;
 
-        r = view_gather_survey(w, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES | SURVEY_KNOWN_LOGINS, &v);
+        r = view_gather_survey(w, gate->flags | SURVEY_KNOWN_LOGINS, &v);
         if (r < 0)
                 return r;
 
-        return judge(w, &v, MOMENT_GATE, reterr);
+        return judge(w, &v, gate->moment, reterr);
+}
+
+static int pass(Work *w, Gate gate, char **reterr) {
+        const Retry retry = { .timeout = GATE_TIMEOUT, .interval = USEC_PER_SEC, .announce = true };
+
+        return work_retry(w, &retry, try_gate, &gate, reterr);
 }
 
 int gate_pass(Work *w, char **reterr) {
-        const Retry retry = { .timeout = GATE_TIMEOUT, .interval = USEC_PER_SEC, .announce = true };
+        return pass(w, (Gate){ MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES }, reterr);
+}
 
-        return work_retry(w, &retry, try_gate, NULL, reterr);
+int gate_pass_maintained(Work *w, char **reterr) {
+        return pass(w, (Gate){ MOMENT_MAINTAINED }, reterr);
 }

@@ -11,6 +11,7 @@
 #define WAL_FILES_KEPT 7U  /* five old ones, the present one, and the next, which etcd makes ahead */
 #define WAL_FILES_AHEAD 2U /* old ones are purged only now and then */
 #define NEW_NODE_MARGIN (256 * MIB)
+#define UNUSED_MIN (32 * MIB) /* of a database whose defragmentation is advised */
 
 static uint64_t larger(uint64_t a, uint64_t b) {
         return a > b ? a : b;
@@ -100,12 +101,23 @@ void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         f = finding_add(e, m->address, NULL,
                         "the database has %" PRIu64 " MiB, and etcd refuses all writes at %" PRIu64 " MiB",
                         m->metrics.size / MIB, m->metrics.quota / MIB);
-        finding_command(f, NULL, "%s endpoint status --cluster # compact and defrag, or raise quota-backend-bytes",
-                        DH_ETCDCTL);
+        finding_command(f, NULL, "dhetcd defrag --compact # discards the history; or raise quota-backend-bytes");
         if (f)
                 finding_message(
                         f,
-                        "%s: %s. Make room with etcdctl.sh compact and defrag, or raise quota-backend-bytes in %s on "
+                        "%s: %s. Make room with \"dhetcd defrag --compact\", or raise quota-backend-bytes in %s on "
                         "every member and restart them one at a time",
                         m->address, f->evidence, DH_ETCD_CONFIG);
+}
+
+void check_fragmentation(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        uint64_t size = m->status.db_size, used = m->status.db_size_in_use;
+        Finding *f;
+
+        if (!member_works(m) || used == 0 || used > size / 2 || size - used < UNUSED_MIN)
+                return;
+
+        f = finding_add(e, m->address, NULL, "the database has %" PRIu64 " MiB, of which %" PRIu64 " MiB are in use",
+                        size / MIB, used / MIB);
+        finding_command(f, NULL, "dhetcd defrag");
 }

@@ -40,7 +40,7 @@ HostCheck check_new_node_paths, check_peers;
 
 /* room.c */
 HostCheck check_backup_room, check_new_node_room;
-MemberCheck check_member_room, check_quota;
+MemberCheck check_member_room, check_quota, check_fragmentation;
 
 /* startup.c */
 HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_unit_masked, check_proxy, check_node_in_use,

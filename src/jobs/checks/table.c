@@ -159,6 +159,8 @@ const Check checks[] = {
           "There is no room for other data beside the present data", .host = check_room_beside_data },
         { "database-full",        "warning", { R, _, W, _, _, _, _, _, W, _, _ }, -ENOSPC,
           "The database is close to its quota", .member = check_quota },
+        { "database-fragmented",  "note",    { _, _, _, _, _, _, _, _, W, _, _ }, -ENOSPC,
+          "Most of the database is unused, and counts against its quota", .member = check_fragmentation },
         { "not-checked",          "warning", { R, R, N, W, W, _, W, N, W, _, _ }, -ENODATA,
           "Something could not be checked", .host = check_survey_failed },
         { "not-checked",          "warning", { W, _, W, W, W, W, W, W, W, _, _ }, -ENODATA,

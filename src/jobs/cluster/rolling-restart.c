@@ -2,6 +2,8 @@
 
 /* Members are restarted one at a time, the leader last and after it has handed over. */
 
+#include "rolling-restart.h"
+
 #include <inttypes.h>
 
 #include "basic/error.h"
@@ -59,23 +61,31 @@ static int count_voters(Work *w, void *userdata, char **reterr) {
         return 0;
 }
 
-/* Adds the restart to the note "restarts" of the job's log, or with `ended` completes its entry. The report has it from
- * there when the journal is long rotated. */
-static int note_restart(Work *w, const char *step, const Voters *v, bool ended, char **reterr) {
+/* Adds a restart to the note "restarts" of the job's log. The report has it from there when the journal is long rotated. */
+static int note_restart(Work *w, const char *step, const Host *h, size_t voters, bool outage, char **reterr) {
         _cleanup_json_ json_t *restarts = json_deep_copy(txn_recall(w->transaction, "restarts")) ?: json_array();
-        json_int_t now = (json_int_t) now_real();
-        int r;
+        json_t *restart =
+                json_pack("{ss ss sI sn sI sb}", "host", h->address, "step", step, "from_usec", (json_int_t) now_real(),
+                          "until_usec", "voters", (json_int_t) voters, "outage", (int) outage);
 
-        if (ended)
-                r = json_object_set_new(json_array_get(restarts, json_array_size(restarts) - 1), "until_usec",
-                                        json_integer(now));
-        else
-                r = json_array_append_new(restarts,
-                                          json_pack("{ss ss sI sn sI sb}", "host", v->restarting->address, "step", step,
-                                                    "from_usec", now, "until_usec", "voters", (json_int_t) v->listed,
-                                                    "outage", (int) restart_stops_writes(v->listed, v->alive)));
-        if (r < 0)
+        if (json_array_append_new(restarts, restart) < 0)
                 return -ENOMEM;
+        return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
+}
+
+/* Completes the open entries of one host, or with NULL those of all. */
+static int note_rejoined(Work *w, const Host *h, char **reterr) {
+        _cleanup_json_ json_t *restarts = json_deep_copy(txn_recall(w->transaction, "restarts"));
+        json_t *restart;
+        size_t i;
+
+        json_array_foreach (restarts, i, restart) {
+                if (!json_is_null(json_object_get(restart, "until_usec")) ||
+                    (h && !streq(json_get_string(restart, "host"), h->address)))
+                        continue;
+                if (json_object_set_new(restart, "until_usec", json_integer((json_int_t) now_real())) < 0)
+                        return -ENOMEM;
+        }
         return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
 }
 
@@ -93,17 +103,17 @@ static json_t *ids_if_alone(Work *w, const Host *h, const Voters *voters) {
                          json_sprintf("%" PRIx64, h->member_id));
 }
 
-/* RestartUnit on one host, and proof that it has rejoined the cluster. */
-static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
+/* Restarts one member, by RestartUnit where `stop_and_start` is NULL, and proves that it has rejoined the cluster. */
+static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_start, char **reterr) {
         Voters voters = { .restarting = h };
-        json_t *request;
+        json_t *request = NULL;
         uint64_t begun;
         int r;
 
         r = cluster_persist(w, count_voters, &voters, reterr);
         if (r < 0)
                 return r;
-        r = note_restart(w, step, &voters, /* ended= */ false, reterr);
+        r = note_restart(w, step, h, voters.listed, restart_stops_writes(voters.listed, voters.alive), reterr);
         if (r < 0)
                 return r;
         if (restart_stops_writes(voters.listed, voters.alive))
@@ -113,12 +123,16 @@ static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
                                  h->address, voters.listed / 2 + 1, voters.listed);
 
         begun = now_boot();
-        request = json_pack("{ss so*}", "verb", "restart", "alone", ids_if_alone(w, h, &voters));
+        if (!stop_and_start)
+                request = json_pack("{ss so*}", "verb", "restart", "alone", ids_if_alone(w, h, &voters));
         work_progress_of(w, h, &(Progress){ .phase = "restarting", .unit = DH_ETCD_UNIT }, "restarting %s on %s",
                          DH_ETCD_UNIT, h->address);
         etcd_client_disconnect(w->etcd); /* else it takes a second longer to stop */
-        r = host_change(h->client, HOST_METHOD(ManageUnit), w->job, step, request, w->config->step_timeout_usec,
-                        reterr);
+        if (stop_and_start)
+                r = stop_and_start(w, h, reterr);
+        else
+                r = host_change(h->client, HOST_METHOD(ManageUnit), w->job, step, request, w->config->step_timeout_usec,
+                                reterr);
         if (r < 0)
                 return r;
         r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
@@ -127,7 +141,7 @@ static int restart_member(Work *w, const char *step, Host *h, char **reterr) {
         work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
                          "%s rejoined the cluster after %.1f s", h->address,
                          (double) (now_boot() - begun) / USEC_PER_SEC);
-        return note_restart(w, step, &voters, /* ended= */ true, reterr);
+        return note_rejoined(w, h, reterr);
 }
 
 /* Another voter that is in quorum now. */
@@ -168,7 +182,19 @@ static int take_lead_from(Work *w, Host *member, char **reterr) {
         }
 }
 
-int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), char **reterr) {
+/* Another member may have become the leader since the order was chosen. */
+static int restart_follower(Work *w, const char *step, Host *h, HostWork stop_and_start, char **reterr) {
+        int r;
+
+        r = take_lead_from(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        return restart_member(w, step, h, stop_and_start, reterr);
+}
+
+int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), HostWork stop_and_start,
+                         char **reterr) {
         Host *leader;
         int r;
 
@@ -179,13 +205,39 @@ int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, c
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 if (h == leader || !wanted(w, h))
                         continue;
-                r = restart_member(w, step, h, reterr);
+                r = restart_follower(w, step, h, stop_and_start, reterr);
                 if (r < 0)
                         return r;
         }
 
-        if (!wanted(w, leader))
-                return 0;
-        r = take_lead_from(w, leader, reterr);
-        return r < 0 ? r : restart_member(w, step, leader, reterr);
+        return wanted(w, leader) ? restart_follower(w, step, leader, stop_and_start, reterr) : 0;
+}
+
+int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), char **reterr) {
+        return cluster_rolling_stop(w, step, wanted, /* stop_and_start= */ NULL, reterr);
+}
+
+static int restart_unit(Work *w, Host *h, char **reterr) {
+        return host_manage_unit(h->client, w->job, w->step->name, "restart", w->config->step_timeout_usec, reterr);
+}
+
+int cluster_restart_together(Work *w, char **reterr) {
+        const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
+        int r;
+
+        /* It is one outage, so only one of the restarts counts as its cause. */
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                r = note_restart(w, w->step->name, h, work_members(w), h == first, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        work_progress_of(w, NULL, &(Progress){ .phase = "outage" },
+                         "the cluster serves nobody while all members restart");
+        etcd_client_disconnect(w->etcd);
+        r = on_hosts(w, is_member, restart_unit, reterr);
+        if (r < 0)
+                return r;
+
+        return note_rejoined(w, NULL, reterr);
 }

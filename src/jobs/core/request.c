@@ -60,6 +60,7 @@ static int parse_options(Request *request, const json_t *options, const Config *
         request->force = is_set(options, "force");
         request->compact = is_set(options, "compact");
         request->resumes = is_set(options, "continue");
+        request->pauses = is_set(options, "first-phase");
         request->require_odd = config->require_odd || is_set(options, "require-odd");
         request->wait_timeout =
                 (uint64_t) json_get_integer(options, "wait-timeout", (json_int_t) config->wait_timeout_usec);

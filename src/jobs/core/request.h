@@ -17,6 +17,7 @@ typedef struct Request {
         bool wait, restart_always, move_data_aside, require_odd, force;
         bool compact;          /* a defragmentation discards the history first */
         bool resumes;          /* a renewal goes on after its first phase */
+        bool pauses;           /* a renewal ends after its first phase */
         uint64_t wait_timeout; /* for the hosts' locks; microseconds */
         uint64_t deadline;     /* CLOCK_REALTIME: what is not promoted by then is rolled back; 0: none */
         struct {

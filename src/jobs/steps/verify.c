@@ -79,7 +79,11 @@ int verify_outcome(Work *w, Moment moment, char **reterr) {
 char *verify_failure(const Work *w) {
         const char *why = json_string_value(txn_recall(w->transaction, FAILED_CHECKS));
 
-        return why ? format("the members were changed as requested, but a check fails since: %s", why) : NULL;
+        if (!why)
+                return NULL;
+        if (job_traits(w->request->kind)->nodes_max == 0)
+                return format("the job has done what was requested, but a check fails since: %s", why);
+        return format("the members were changed as requested, but a check fails since: %s", why);
 }
 
 static int verify_apply(void *world, char **reterr) {

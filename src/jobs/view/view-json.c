@@ -35,9 +35,10 @@ static json_t *member_to_json(const View *v, const ViewMember *m) {
         if (!row || !member_answers(m))
                 return TAKE_PTR(row);
 
-        if (json_object_update_new(row, json_pack("{ss sI sI sI sI sI so}", "version", s->version, "db_size",
-                                                  (json_int_t) s->db_size, "raft_term", (json_int_t) s->raft_term,
-                                                  "raft_index", (json_int_t) s->raft_index, "raft_applied_index",
+        if (json_object_update_new(row, json_pack("{ss sI sI sI sI sI sI so}", "version", s->version, "db_size_in_use",
+                                                  (json_int_t) s->db_size_in_use, "db_size", (json_int_t) s->db_size,
+                                                  "raft_term", (json_int_t) s->raft_term, "raft_index",
+                                                  (json_int_t) s->raft_index, "raft_applied_index",
                                                   (json_int_t) s->raft_applied_index, "raft_lag", (json_int_t) m->lag,
                                                   "leader", hex(s->leader))) < 0)
                 return NULL;

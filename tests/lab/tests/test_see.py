@@ -275,7 +275,7 @@ class See(LabCase):
     def test_e_tables_fit(self):
         """At 80 and at 200 columns."""
         self.look("schedule", "--no-check", address(3), "--on=2098-01-01")
-        self.assert_table(["ID", "NAME", "ROLE", "DB SIZE", "INDEX", "LAG", "HEALTH"], ["ADDRESS", "VERSION"], "cluster")
+        self.assert_table(["ID", "NAME", "ROLE", "DB SIZE", "INDEX", "LAG", "HEALTH"], ["ADDRESS", "VERSION", "IN USE"], "cluster")
         for options in ([], ["--restart=always"]):
             self.assert_table(["#", "STEP", "TIME", "OUTAGE", "RESTARTS"], ["HOSTS"], *options, "plan", address(3))
         self.assert_table(["NEXT", "ON", "UNTIL", "NODES"], [], "schedule")

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Renew: this host's part of a renewal, by the request's "phase".
+ *
+ *   "prepare"  with "members" (deephaven/clients/membership.h), and on a member with its "number" in the delivered
+ *              package. Finds the new certificates and keys, and changes nothing. Answers { "tls": the fact that the
+ *              member will have, "kept": [FOLDER] of clients with a certificate that is not renewed }
+ *   "member"   replaces the member's certificates and keys
+ *   "clients"  replaces those of the client folders
+ *   "retire"   with "members" and their new certificates: drops what verified only the old ones from files of trust */
+
+#include "deephaven/clients/membership.h"
+#include "host/stage.h"
+
+/* What "prepare" has found: { "member": [PAIR], "clients": [PAIR], "members": of its request, "answer" }. It has keys,
+ * and goes with the delivered package. Caller frees. */
+char *renewal_path(const Call *c);
+
+/* Both are a StageWork. */
+int renewal_prepare(const Call *c, const Stage *s, char **reterr) _must_check_;
+int renewal_retire(const Call *c, const Stage *s, char **reterr) _must_check_;
