@@ -14,7 +14,7 @@ dhetcd-add@_ADDRESS_.timer
 
 # DESCRIPTION
 
-Starting *dhetcd-add@*_ADDRESS_ asks *dhetcdd*(8) for a job that adds the host with that IPv4 or IPv6 address, and waits for
+Starting *dhetcd-add@*_ADDRESS_ asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for
 its end. The result of the job is the result of the unit: *systemctl start* fails when the node was not added.
 
 *systemctl start*

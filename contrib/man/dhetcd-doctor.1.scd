@@ -95,7 +95,7 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	of both, and goes on.
 
 *admin-user-unset*, *admin-user-differs*
-	_dh_users_ sets no DH_ADMIN_USER, or none that is known; it, or its ids, are not the same everywhere.
+	_dh_users_ sets no DH_ADMIN_USER, or none that is known; its name is not the same everywhere.
 
 *learner-state-new*, *learner-data-left*, *data-owner*
 	The page's troubleshooting: a learner with _initial-cluster-state: new_; one that has never started, but has data; a data

@@ -189,6 +189,14 @@ The timer elapsed too late: a minute after its date, or after the end of its win
 Job JOB did what can neither be undone nor be finished by itself: the vendor's installer failed, a new node was lost
 after it had become a voting member, or a dead member was removed and no new one was added.
 
+*REHEARSAL_PROBLEM*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90++
+One thing for which the rehearsed addition would fail, with its fix.
+
+*REHEARSAL_UNTRIED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91++
+One thing that a rehearsal could not try.
+
 *LEFT_TO_DO*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
 One thing that a job leaves for the operator, with its command; see *dhetcd-install*(1).

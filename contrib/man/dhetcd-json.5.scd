@@ -35,7 +35,8 @@ then there may be none.
 
 *schedule*
 	What *ListSchedules* returns, each with *next_usec* (0: no date is left). With _NODE_: an object with *node*, *on*,
-	*dates_usec* and *window_usec* (from the first date to *--until*; 0 without it), or, where the job would be refused, what *Plan* returns.
+	*dates_usec*, *window_usec* (from the first date to *--until*; 0 without it) and *rehearsal* (the last one of these nodes, with *job*,
+	*state* and *ended_usec*; or null), or, where the job would be refused, what *Plan* returns.
 
 *unschedule*
 	An object with *node*.

@@ -21,7 +21,9 @@ the time.
 The generator and the unpacking scripts work on copies of _/etc/etcd/dh_ and _/etc/sysconfig/deephaven/etcd_, and can write nothing
 else of the host but _/var/log/deephaven_. What they have made is checked; then each file that differs replaces the host's by one rename. Old and new
 files work together in any mixture, so that a member that restarts at any moment starts with the right data. A script that has to write
-elsewhere fails with "Read-only file system" before any file of its host has changed: see *CopyPaths=* in *dhetcd.conf*(5).
+elsewhere fails with "Read-only file system" before any file of its host has changed: the message names the path, and the
+*WritePaths=* of *dhetcd.conf*(5) that allows it. Each script has a _/tmp_ of its own, may take a lock in _/run/lock_, and sees the folders of
+_/var/lib/etcd_ without their content. What the generator installs on its own host is discarded.
 
 ## Undo
 
@@ -61,7 +63,8 @@ journal names it.
 *trust-new-ca*: nothing on the page
 	Only where a member would not accept the new node as a peer, or the certificates of its clients: each member trusts the new CA, or
 	self-signed certificate, beside the present ones, and is restarted for that, one at a time, the
-	leader last and only after it has handed over. Undo: the members' old files, without a restart.
+	leader last and only after it has handed over. Where the package does not show a node's certificate, it is unpacked there first.
+	Undo: the members' old files, without a restart.
 
 	After a restart etcd waits up to two election timeouts for a leader, and serves nobody meanwhile. The only member of a cluster has no
 	leader to wait for. With *EarlyElection=yes* in *dhetcd.conf*(5), from etcd 3.5 on, it is told to elect itself at once: _dhetcd-etcd-election.service_ sends it _MsgTimeoutNow_,
@@ -77,7 +80,9 @@ journal names it.
 	Skipped after *add-early*. Where the answer is lost, the member list shows what happened. Undo: the learner is removed.
 
 *start*: "enable_dh_etcd_systemd.sh" on the new node
-	The script works on the host itself, and can write only unit files and etcd's data. Undo: etcd is stopped and disabled there, the
+	The script works on the host itself, and can write only the unit's files, in _/etc_ or _/usr/lib_, and _/etc/etcd/dh_. etcd is ready only
+	once it has its data: as long as that arrives, the job waits up to *SyncTimeoutSec=*, also where the script has given up, and suspends the unit's
+	*TimeoutStartSec=*. Undo: etcd is stopped and disabled there, the
 	old files are back, and the data that it wrote is moved aside, never deleted. For that _/var/lib/etcd/dh_ stays, also where it is new.
 
 *sync*: "Once the new node's RAFT INDEX is within one step"
@@ -111,6 +116,29 @@ journal names it.
 *unlock*: nothing on the page
 	A host that was left out and has returned meanwhile gets the *finish* that it missed.
 	Notes for the report who is a member now, and what was changed of each host's files. Then it unlocks every host.
+
+# REHEARSING
+
+*dhetcd rehearse* runs *preflight*, *lock*, *generate* and *unpack* as an addition does, but goes on after a problem wherever that is
+safe. The client folders of the new nodes are not replaced: what the packager has made of them is kept aside for the checks. Then:
+
+*scratch*
+	The new nodes get a config.yaml that lists only them, with a random token and an empty folder inside the data directory. This scratch cluster
+	has no data and no passwords, so no real client may reach it. It serves on port 12379 instead of 2379 if a client folder has an endpoint that is not
+	a member's, or if a node has been a member before.
+
+*start*
+	The vendor's script starts etcd on all new nodes at once.
+
+*gate*
+	The checks before a promotion. Every host tries its client folders as the addition would leave them, and the members try the new nodes' peer
+	ports with the CAs that they would trust. Passwords are tried at the members.
+
+*roll-back*
+	The ordinary undo, which also deletes the scratch data. After a crash a rehearsal always goes back.
+
+A rehearsal does not show that a member comes back after its restart, nor the transfer of the data. It estimates the transfer from the speed at which
+the leader's host sends to each new node, for at most a second and 16 MiB.
 
 # THE INSTALLER
 

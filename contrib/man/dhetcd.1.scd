@@ -14,6 +14,10 @@ See what adding two nodes would do, and what would be refused; nothing is change
 
 	dhetcd plan 10.128.1.150 10.128.1.151
 
+Try the addition with the site's own scripts, and leave the cluster alone:
+
+	dhetcd rehearse 10.128.1.150 10.128.1.151
+
 Add them, and watch:
 
 	dhetcd add 10.128.1.150 10.128.1.151
@@ -89,6 +93,15 @@ and the next commands are printed.
 
 Run it on a host that is in the cluster already. Only one job works at a time; others wait for their turn.
 
+# NAMING NODES
+
+A _NODE_ is an IPv4 or IPv6 address in any valid spelling, or a host name. The member that *remove*, *replace* or *--without=* is about may
+also be named by its name in etcd, such as "etcd-2", or by its ID, in hexadecimal or decimal.
+
+A name is resolved once, on the host of *dhetcdd*, and shown with its address; jobs and schedules have only the address. A name that
+stands for several addresses, or for two members, is refused. So is an IPv4 address with leading zeros. For a name polkit asks for
+*org.dhetcd1.inspect*.
+
 # VERBS
 
 *list*
@@ -98,10 +111,15 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 	rolled back, and what it waits for, since when and until when.
 
 *add* _NODE_...
-	Add 1 to 16 hosts, named by their IPv4 or IPv6 addresses, as one job and in this order. Shows the job as *watch* does, and
+	Add 1 to 16 hosts (see NAMING NODES) as one job and in this order. Shows the job as *watch* does, and
 	returns when it has ended. The first ^C on a terminal only shows how to go on, the second cancels the
 	job; SIGTERM cancels it at once. Both wait for the job's end, which a third ^C no longer does. In a shutdown
 	of this host SIGTERM cancels nothing: the next boot goes on with the job.
+
+*rehearse* _NODE_...
+	Try what *add* with the same options would do, as a job that changes and restarts no member; see REHEARSING in *dhetcd-steps*(7).
+	The exit code is the one that the addition is expected to have. With 0 the last line has its expected time and outage. Otherwise each
+	problem is listed with its fix, and so is what could not be tried because of the problems. polkit asks for *org.dhetcd1.add-node*.
 
 *cluster*
 	Show the members of the cluster and their status: ID, name, address, role ("voter" where it does not say whether it leads),
@@ -134,6 +152,8 @@ Run it on a host that is in the cluster already. Only one job works at a time; o
 	It stays listed without a next date until *unschedule* removes it. Else the schedule is removed as soon as its job has begun; see
 	*--retry*. Without _NODE_: what is scheduled,
 	which *list* and *systemctl list-timers* show, too.
+
+	It says when these nodes were last rehearsed on this host, or that they were not; see *--rehearse*.
 
 	*--until* is in this host's time zone, even if _DATE_ names another one. The length and the end of the first window are printed,
 	with a warning if it lasts more than 12 hours.
@@ -279,7 +299,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	one is refused (exit code 1). Where the cluster has changed meanwhile, it is examined again before anything is done.
 
 *--no-block*
-	With *add*, *remove*, *backup*, *replace*, *rescue*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
+	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
 
 *--restart=*_needed_|_always_
 	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: restart running members only where they have to trust a new CA, or all of them, as the vendor's page does.
@@ -305,6 +325,9 @@ An option is refused (exit code 2) by a verb that does not take it.
 *--retry*
 	With *schedule*: where the job did not succeed, try again at the next date, like the Saturday after. The next three dates are shown.
 	It needs systemd 244 or newer.
+
+*--rehearse*
+	With *schedule*: rehearse the addition now, and set the timer only if that succeeds. Otherwise the exit code is the rehearsal's.
 
 *--no-check*
 	With *schedule*: do not check everything now.

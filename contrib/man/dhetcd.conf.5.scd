@@ -66,10 +66,10 @@ the login shell there prints before the connection is made does no harm.
 	How many log entries a new node may be behind the leader to be promoted; 0 to 1000000000. Default: 1000.
 
 *SyncTimeoutSec=*
-	How long a new node may take to catch up, and the snapshot of etcd's data to be read. Default: 1800.
+	How long a new node may take to receive its data and to catch up, and the snapshot of etcd's data to be read. Default: 1800.
 
 *StepTimeoutSec=*
-	How long any other step may take on a host. Default: 120.
+	How long any other step may take on a host, and a starting node may receive no data. Default: 120.
 
 *WaitTimeoutSec=*
 	How long a job may wait for its turn. Default: 86400.
@@ -107,10 +107,14 @@ the login shell there prints before the connection is made does no harm.
 
 # [SCRIPTS]
 
+*WritePaths=*
+	More files and directories that the vendor's scripts may change on the host itself, separated by spaces (*dhetcd-steps*(7)). They are
+	snapshotted before each script, and restored by a rollback. For a file, or a path that does not exist yet, the directory above is writable, and
+	only the path itself is restored. A job that fails with "Read-only file system" prints the line to set. Read on the host concerned. Default: none.
+
 *CopyPaths=*
-	More directories of which the vendor's scripts get copies to write to (*dhetcd-steps*(7)), separated by spaces. Where a job fails
-	with "Read-only file system", name here the directory that the script writes to; it has to be there. What it writes there is thrown away. Read on
-	the host concerned. Default: none.
+	More directories of which the scripts get copies to write to, separated by spaces. Each must exist. What a script writes there is
+	discarded. Read on the host concerned. Default: none.
 
 *WritableByOthers=*
 	_yes_ or _no_: whether the vendor's scripts may belong to, or be writable by, others than root. They run as root, so whoever can

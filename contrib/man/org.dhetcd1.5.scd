@@ -18,6 +18,8 @@ and changes without notice, but for *Unlock*, see THE HOST INTERFACE.
 	before the method returns. All but "add" and "backup" are refused with *Busy* while another job runs or waits. Options that the kind does not have are
 	refused.
 
+	"rehearse" takes nodes and options as "add" does, and waits for its turn too.
+
 	Of "add" and "grow":
 
 	*wait* (b, true): false refuses with *Busy* when another job runs or waits++
@@ -28,7 +30,8 @@ and changes without notice, but for *Unlock*, see THE HOST INTERFACE.
 *dhetcd*(1)++
 *wait-timeout* (t, as configured): microseconds to wait for its turn, at most++
 *gather* (b, false; not of "grow"): the job is not begun for a second or more; calls of the same user that come meanwhile, with this and with
-the same options, add their nodes to it and return it. See *dhetcd-add@.service*(8)
+the same options, add their nodes to it and return it. See *dhetcd-add@.service*(8)++
+*instance* (s, none; with *gather*): the name in the caller's unit, if that is not the node's address
 
 	Of "grow" and "install":
 
@@ -63,6 +66,10 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 	What *StartJob* with the same arguments would do, for "add", "remove", "replace", "defrag" and "renew": *cluster* as above, *nodes*, *refused*, *cause* (or null), *hazards*, and, where
 	it would not be refused, *steps* and *seconds*, *outage_seconds*, *members_after*. Nothing is changed on any host.
 	polkit: *org.dhetcd1.inspect*
+
+*Resolve*(_s_ name, _b_ member) → (_s_ json)
+	The *address* of a host name or, with _member_, also of a member's name or ID; or *error*. See NAMING NODES in *dhetcd*(1).
+	All other methods take addresses. polkit: *org.dhetcd1.inspect*
 
 *Examine*() → (_s_ json)
 	What is wrong, as *dhetcd doctor* shows it: *findings*, see *dhetcd-doctor*(1), and *cluster* as above (or null); or

@@ -247,12 +247,16 @@ int package_archive_read(const void *packed, size_t size, PackageArchive **ret, 
                 /* A warning means that something of the entry was not understood, and would be lost. */
                 if (r != ARCHIVE_OK)
                         return fail_damaged_archive(a, "it is not a tar archive we understand", reterr);
+                if (package_entry_is_beside_top(metadata)) {
+                        p->n_dropped++;
+                        continue;
+                }
                 r = read_entry(a, metadata, p, &total, reterr);
                 if (r < 0)
                         return r;
         }
         if (p->n == 0)
-                return fail(reterr, -EBADMSG, "it is empty");
+                return fail(reterr, -EBADMSG, "it has nothing inside " PACKAGE_TOP "/");
 
         r = package_check_tree(p, reterr);
         if (r < 0)

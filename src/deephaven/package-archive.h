@@ -20,6 +20,7 @@ typedef struct PackageEntry {
 typedef struct PackageArchive {
         PackageEntry *entries; /* in the order of the archive */
         size_t n;
+        size_t n_dropped; /* beside dh-etcd/, which alone the vendor's page packs again */
 } PackageArchive;
 
 PackageArchive *package_archive_free(PackageArchive *p);

@@ -130,6 +130,13 @@ static int check_type(struct archive_entry *e, const char *path, char **reterr) 
         }
 }
 
+bool package_entry_is_beside_top(struct archive_entry *metadata) {
+        const char *raw = archive_entry_pathname(metadata);
+        _cleanup_free_ char *path = NULL;
+
+        return raw && is_plain_ascii(raw) && canonical_path(raw, &path, NULL) >= 0 && *path && !is_below_top(path);
+}
+
 int package_check_entry(struct archive_entry *metadata, char **ret_path, char **reterr) {
         const char *raw = archive_entry_pathname(metadata);
         _cleanup_free_ char *path = NULL;

@@ -12,3 +12,6 @@ int package_check_entry(struct archive_entry *metadata, char **ret_path, char **
 
 /* Checks all entries together: none twice, none below something that is not a directory. */
 int package_check_tree(const PackageArchive *p, char **reterr) _must_check_;
+
+/* Returns whether the entry has a plain relative path outside of the top directory. */
+bool package_entry_is_beside_top(struct archive_entry *metadata);

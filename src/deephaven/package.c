@@ -153,6 +153,9 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
         if (r < 0)
                 return r;
 
+        if (p->n_dropped > 0) /* package_merge() leaves none */
+                return fail(reterr, -EBADMSG, "%s: an entry is not inside " PACKAGE_TOP "/", path);
+
         r = collect_configs(p, info, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", path);
@@ -282,7 +285,7 @@ int package_merge(const char *path, const char *client_dir, const Membership *m,
         bundles = package_update(p, m, reterr);
         if (bundles < 0)
                 return fail_prefix(reterr, bundles, "%s", path);
-        if (passwords == 0 && bundles == 0) {
+        if (passwords == 0 && bundles == 0 && p->n_dropped == 0) {
                 r = fsync_parent(path); /* an earlier call may have died before it */
                 return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", path, strerror(-r)) : 0;
         }

@@ -38,6 +38,7 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) _must_ch
  * their metadata):
  *  - the password of each user under `client_dir`/USER/password replaces the one of the same user in the package; users
  *    only on one side are left alone; symlinks, empty files and files above 4 KiB are refused;
+ *  - entries beside dh-etcd/ are dropped;
  *  - its clients and its members trust the present members too, as package_update() has it.
  * The result is read again and compared before it replaces the file. 1 when changed, 0 when it already was so. */
 int package_merge(const char *path, const char *client_dir, const Membership *m, char **reterr) _must_check_;

@@ -10,6 +10,7 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "basic/files/replaceable.h"
 #include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 
@@ -17,13 +18,18 @@
 #define TAG_MAX 100U
 
 typedef struct Paths {
-        char *data;  /* the directory itself: where the given path is a symlink, what it leads to */
+        char *data;  /* what is moved, without symlinks: see data_directory_movable() */
         char *aside; /* where it was moved to */
+        bool inner;  /* `data` is inside the data directory, which is empty if that is absent */
 } Paths;
 
 static void paths_done(Paths *p) {
         free(p->data);
         free(p->aside);
+}
+
+char *data_directory_movable(const char *path) {
+        return directory_is_mount_point(path) ? format("%s/member", path) : strdup(path);
 }
 
 char *data_directory_aside(const char *path, const char *tag) {
@@ -53,17 +59,25 @@ int data_directory_remove_scratch(const char *path, const char *job, char **rete
 
 static int resolve_data_paths(const char *path, const char *tag, Paths *ret, char **reterr) {
         static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
+        _cleanup_free_ char *real = NULL;
         struct stat st;
         int r;
 
         if (tag && (*tag == '\0' || strlen(tag) > TAG_MAX || tag[strspn(tag, allowed)] != '\0'))
                 return fail(reterr, -EINVAL, "'%s' cannot be part of a file's name", tag);
-        r = untrusted_path_resolve(path, &ret->data, reterr);
+        r = untrusted_path_resolve(path, &real, reterr);
         if (r < 0)
                 return r;
-        if (path_exists(ret->data) == 0 && lstat(path, &st) >= 0 && S_ISLNK(st.st_mode))
+        if (path_exists(real) == 0 && lstat(path, &st) >= 0 && S_ISLNK(st.st_mode))
                 return fail(reterr, -ENOENT, "the data directory %s is a symbolic link to %s, which is not there", path,
-                            ret->data);
+                            real);
+
+        ret->data = data_directory_movable(real);
+        if (!ret->data)
+                return -ENOMEM;
+        ret->inner = !streq(ret->data, real);
+        if (ret->inner && lstat(ret->data, &st) >= 0 && S_ISLNK(st.st_mode))
+                return fail(reterr, -EPERM, "%s is a symbolic link; put the folder itself there", ret->data);
 
         ret->aside = data_directory_aside(ret->data, tag ?: "");
         return ret->aside ? 0 : -ENOMEM;
@@ -98,7 +112,16 @@ int data_directory_state(const char *path, DataDirectoryState *ret, char **reter
         int r;
 
         r = resolve_data_paths(path, NULL, &paths, reterr);
-        return r < 0 ? r : state_of(paths.data, ret, reterr);
+        if (r < 0)
+                return r;
+
+        r = state_of(paths.data, ret, reterr);
+        if (r < 0)
+                return r;
+
+        if (paths.inner && *ret == DATA_DIRECTORY_ABSENT)
+                *ret = DATA_DIRECTORY_EMPTY;
+        return 0;
 }
 
 bool data_directory_runs(const char *path) {
@@ -172,14 +195,16 @@ int data_directory_move_aside(const char *path, const char *tag, char **reterr) 
                 return fail(reterr, moved, "%s cannot be examined: %s", paths.aside, strerror(-moved));
 
         if (moved > 0) /* by an earlier call, which may have got no further */
-                return state == DATA_DIRECTORY_IN_USE ? nothing_moved(&paths, reterr)
-                                                      : make_empty_like(paths.data, paths.aside, reterr);
+                return state == DATA_DIRECTORY_IN_USE || paths.inner ? nothing_moved(&paths, reterr)
+                                                                     : make_empty_like(paths.data, paths.aside, reterr);
         if (state != DATA_DIRECTORY_IN_USE)
                 return nothing_moved(&paths, reterr);
 
         r = move(paths.data, paths.aside, reterr);
-        if (r >= 0)
-                r = make_empty_like(paths.data, paths.aside, reterr);
+        if (r < 0)
+                return r;
+
+        r = paths.inner ? 0 : make_empty_like(paths.data, paths.aside, reterr);
         return r < 0 ? r : 1;
 }
 
@@ -280,6 +305,8 @@ int data_directory_move_back(const char *path, const char *tag, DataDirectorySta
 
         if (moved > 0)
                 return bring_back(&paths, now, reterr);
+        if (paths.inner && was == DATA_DIRECTORY_EMPTY)
+                was = DATA_DIRECTORY_ABSENT;
         if (now == was)
                 return nothing_moved(&paths, reterr);
         if (was == DATA_DIRECTORY_ABSENT)
@@ -301,5 +328,7 @@ int data_directory_make_empty(const char *path, const char *tag, char **reterr) 
                 r = state_of(paths.data, &now, reterr);
         if (r < 0)
                 return r;
+        if (paths.inner)
+                return now == DATA_DIRECTORY_ABSENT ? nothing_moved(&paths, reterr) : make_absent(&paths, now, reterr);
         return now == DATA_DIRECTORY_EMPTY ? nothing_moved(&paths, reterr) : make_empty(&paths, now, reterr);
 }

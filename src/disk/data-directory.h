@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* etcd's data directory: never deleted, moved aside. Where PATH is a symlink, PATH means what it leads to. */
+/* etcd's data directory: never deleted, moved aside. Where PATH is a symlink, PATH means what it leads to. Where
+ * it is a mount point, what is moved is PATH/member, and whatever else is in it, such as lost+found, does not count. */
 
 #include <stdbool.h>
 
@@ -20,7 +21,11 @@ int data_directory_state(const char *path, DataDirectoryState *ret, char **reter
 /* Whether an etcd runs on it: then it holds a lock on its database. */
 bool data_directory_runs(const char *path);
 
-char *data_directory_aside(const char *path, const char *tag); /* PATH.dhetcd-TAG, where it goes when it is moved */
+/* Returns what is renamed to move the data: PATH, or PATH/member of a mount point. `path` is without symlinks. */
+char *data_directory_movable(const char *path);
+
+/* Returns PATH.dhetcd-TAG, where that goes when it is moved. */
+char *data_directory_aside(const char *path, const char *tag);
 
 /* Returns the folder inside the data directory in which a rehearsal keeps its scratch data. Only that is ever deleted. */
 char *data_directory_scratch(const char *path, const char *job);

@@ -27,6 +27,8 @@ static int visit_entries(Walk *w, int fd, const char *path, unsigned depth) {
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *below = format("%s%s%s", path, *path ? "/" : "", *name);
 
+                if (depth == 0 && streq(*name, "lost+found")) /* the file system's own */
+                        continue;
                 r = below ? visit(w, fd, *name, below, depth + 1) : -ENOMEM;
                 if (r < 0)
                         break;

@@ -68,7 +68,7 @@ int places_any_prepared(const Call *c, char **reterr) {
 /* What was moved aside comes back, and what etcd has written since is moved aside in its turn. */
 static int restore_data(const Call *c, const char *step, const json_t *note, char **reterr) {
         DataDirectoryState was = (DataDirectoryState) json_get_integer(note, "state", DATA_DIRECTORY_IN_USE);
-        _cleanup_free_ char *tag = format("%s.%s", c->job, step);
+        _cleanup_free_ char *tag = format("%s.%s", c->job, step), *movable = NULL;
         const char *path = json_get_string(note, "path");
         int r;
 
@@ -81,7 +81,11 @@ static int restore_data(const Call *c, const char *step, const json_t *note, cha
         if (r < 0)
                 return r;
 
-        data_fill_forget(path); /* etcd is about to need the room */
+        movable = data_directory_movable(path);
+        if (!movable)
+                return -ENOMEM;
+
+        data_fill_forget(movable); /* etcd is about to need the room */
         r = data_directory_move_back(path, tag, was, reterr);
         CALL_FAILPOINT(c, "moved");
         return r;

@@ -2,6 +2,7 @@
 
 #include "stage.h"
 
+#include <fcntl.h>
 #include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -144,6 +145,35 @@ int stage_path_below(const Stage *s, const char *dir, const char *path, char **r
                 return fail(reterr, -EXDEV, "%s leads out of %s", path, dir);
         *ret = TAKE_PTR(copy);
         return 0;
+}
+
+int stage_reset(const Stage *s, const char *path, char **reterr) {
+        _cleanup_free_ char *copy = NULL, *parent = NULL;
+        struct stat st;
+        int r;
+
+        r = stage_path(s, path, &copy, NULL);
+        if (r == -ENOENT || r == -EXDEV)
+                return 0;
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be followed: %s", SHORT(path), strerror(-r));
+
+        parent = strndup(copy, (size_t) (strrchr(copy, '/') - copy));
+        if (!parent)
+                return -ENOMEM;
+        if (stat(parent, &st) < 0)
+                return fail(reterr, -errno, "%s cannot be examined: %s", parent, strerror(errno));
+
+        r = remove_tree(copy);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", copy, strerror(-r));
+
+        r = snapshot_copy_now((char *const[]){ copy + strlen(s->copies), NULL }, s->copies, reterr);
+        if (r < 0)
+                return r;
+
+        /* Another time would count as a change of the folder. */
+        return utimensat(AT_FDCWD, parent, (struct timespec[]){ st.st_atim, st.st_mtim }, 0) < 0 ? -errno : 0;
 }
 
 /* ---- copy, check, replace ---- */

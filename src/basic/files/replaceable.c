@@ -58,6 +58,16 @@ static int check_file(int dir_fd, const char *name, const char *path, char **ret
         return fd < 0 ? 0 : check_attributes(fd, path, reterr);
 }
 
+bool directory_is_mount_point(const char *path) {
+        _cleanup_close_ int fd = open(path, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC), parent = -EBADF;
+
+        if (fd < 0)
+                return false;
+
+        parent = openat(fd, "..", O_PATH | O_DIRECTORY | O_CLOEXEC);
+        return parent >= 0 && mount_of(fd) != mount_of(parent);
+}
+
 int replaceable_check(int dir_fd, const char *name, const char *path, char **reterr) {
         if (faccessat(dir_fd, ".", W_OK, AT_EACCESS) < 0)
                 return fail(reterr, -errno, "%s cannot be replaced: %s", path, strerror(errno));

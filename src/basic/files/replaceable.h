@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+#include <stdbool.h>
+
 #include "basic/cleanup.h"
 
 /* Whether another file can be renamed to `name` in the open directory: -EPERM where an attribute forbids it (chattr +i,
@@ -11,3 +13,6 @@ int replaceable_check(int dir_fd, const char *name, const char *path, char **ret
 /* The same for an absolute path, whose links are followed, but for the last: who asks may be in a sandbox in which
  * nothing can be written there. */
 int replaceable_check_path(const char *path, char **reterr) _must_check_;
+
+/* Returns whether a file system, or a part of one, is mounted on that directory, so that it cannot be renamed. */
+bool directory_is_mount_point(const char *path);

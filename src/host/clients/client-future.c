@@ -42,24 +42,6 @@ static int keep_copies(const Call *c, const Stage *s, char **reterr) {
         return 0;
 }
 
-/* Makes the copy of a path what the host has there, which may be nothing. */
-static int reset_copy(const Stage *s, const char *path, char **reterr) {
-        _cleanup_free_ char *copy = NULL;
-        int r;
-
-        r = stage_path(s, path, &copy, NULL);
-        if (r == -ENOENT || r == -EXDEV)
-                return 0;
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be followed: %s", SHORT(path), strerror(-r));
-
-        r = remove_tree(copy);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be removed: %s", copy, strerror(-r));
-
-        return snapshot_copy_now((char *const[]){ copy + strlen(s->copies), NULL }, s->copies, reterr);
-}
-
 /* Client folders may share files through links. A link into etcd's own configuration is left to follow that. */
 static int reset_link_targets(const Stage *s, char **reterr) {
         _cleanup_free_ char *clients = NULL, *etcd = NULL;
@@ -77,11 +59,21 @@ static int reset_link_targets(const Stage *s, char **reterr) {
                     path_is_below(clients, target) || (etcd && path_is_below(target, etcd)))
                         continue;
 
-                r = reset_copy(s, found.gl_pathv[i], reterr);
+                r = stage_reset(s, found.gl_pathv[i], reterr);
                 if (r < 0)
                         return r;
         }
         return 0;
+}
+
+int clients_reset(const Stage *s, char **reterr) {
+        int r;
+
+        r = stage_reset(s, DH_CLIENT_DIR, reterr);
+        if (r < 0)
+                return r;
+
+        return reset_link_targets(s, reterr);
 }
 
 int clients_future_keep(const Call *c, const Stage *s, char **reterr) {
@@ -91,15 +83,11 @@ int clients_future_keep(const Call *c, const Stage *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = reset_copy(s, DH_CLIENT_DIR, reterr);
+        r = clients_reset(s, reterr);
         if (r < 0)
                 return r;
 
-        r = reset_link_targets(s, reterr);
-        if (r < 0)
-                return r;
-
-        return reset_copy(s, DH_PACKAGE, reterr);
+        return stage_reset(s, DH_PACKAGE, reterr);
 }
 
 int clients_future_open(const Call *c, Stage *ret, char **reterr) {

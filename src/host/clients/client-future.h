@@ -6,6 +6,9 @@
 
 #include "host/stage.h"
 
+/* Discards what a script has changed of the client folders in the stage. */
+int clients_reset(const Stage *s, char **reterr) _must_check_;
+
 /* Keeps a copy of all that was made in the stage, then gives the stage the host's own client folders and package back. */
 int clients_future_keep(const Call *c, const Stage *s, char **reterr) _must_check_;
 

@@ -15,6 +15,7 @@
 #include "deephaven/clients/package-update.h"
 #include "deephaven/tls/planted.h"
 #include "host/clients/client-edit.h"
+#include "host/clients/client-future.h"
 #include "deephaven/package.h"
 
 #define SERVERS_MAX 64U
@@ -23,13 +24,23 @@ static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
         const json_t *servers = json_object_get(c->request, "servers");
         const char *argv[SERVERS_MAX + 8] = { DH_CONFIG_GENERATOR, "--self-signed", "--servers" };
         size_t n = 3;
+        int r;
 
         for (size_t i = 0; i < json_array_size(servers) && i < SERVERS_MAX; i++)
                 argv[n++] = json_string_value(json_array_get(servers, i));
         argv[n++] = "--cluster-id";
         argv[n++] = call_string(c, "cluster_id");
         argv[n++] = "--root-user-dhadmin";
-        return script_run(c, &(Script){ .name = "generate", .argv = argv, .stage = stage }, reterr);
+        r = script_run(c, &(Script){ .name = "generate", .argv = argv, .stage = stage }, reterr);
+        if (r < 0)
+                return r;
+
+        /* The generator may install what it has made. This host keeps its configuration and its clients' passwords. */
+        r = path_exists(DH_ETCD_LATEST) > 0 ? stage_reset(stage, DH_ETCD_LATEST, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        return clients_reset(stage, reterr);
 }
 
 /* Root vouches for the certificates of CAFile=. */

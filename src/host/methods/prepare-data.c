@@ -117,7 +117,7 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
 
 /* With the snapshot that this host's job "snapshot" saved, or with a copy of what this step has moved aside. */
 int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_free_ char *tag = format("%s.%s", c->job, c->step), *aside = NULL, *snapshot = NULL;
+        _cleanup_free_ char *tag = format("%s.%s", c->job, c->step), *movable = NULL, *aside = NULL, *snapshot = NULL;
         const char *saved_by = call_string(c, "snapshot");
         _cleanup_(unit_state_done) UnitState unit = {};
         DataDirectoryState state;
@@ -139,9 +139,12 @@ int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
                 return r;
         if (state != DATA_DIRECTORY_EMPTY)
                 return fail(reterr, -ENOTEMPTY, "%s is not an empty directory", p.path);
-        aside = data_directory_aside(p.path, tag);
+        movable = data_directory_movable(p.path);
+        if (!movable)
+                return -ENOMEM;
+        aside = data_directory_aside(movable, tag);
         snapshot = format("%s/%s/etcd.snapshot", DHETCD_JOBS_DIR, saved_by ?: "");
         if (!aside || !snapshot)
                 return -ENOMEM;
-        return saved_by ? restore_snapshot(c, p.path, snapshot, reterr) : data_fill_copy(p.path, aside, reterr);
+        return saved_by ? restore_snapshot(c, p.path, snapshot, reterr) : data_fill_copy(movable, aside, reterr);
 }

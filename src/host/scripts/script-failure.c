@@ -92,11 +92,12 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
         _cleanup_free_ char *advice = NULL;
 
         if (status == SCRIPT_EXIT_NAMESPACE)
-                return fail(reterr, -EREMOTEIO,
-                            "the vendor's script \"%s\" was not run, since systemd could not set up its sandbox. See "
-                            "there, if need be after \"systemd-analyze log-level debug\" and another try: "
-                            "journalctl -u 'dhetcd-exec-*'",
-                            script);
+                return fail(
+                        reterr, -EREMOTEIO,
+                        "the vendor's script \"%s\" was not run, since systemd could not set up its sandbox (%s). See "
+                        "there, if need be after \"systemd-analyze log-level debug\" and another try: "
+                        "journalctl -u 'dhetcd-exec-*'",
+                        script, result);
 
         advice = advise_on_paths(config, unit);
         return fail(reterr, -EREMOTEIO,

@@ -12,7 +12,9 @@
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
+#include "bus/units/unit-failure.h"
 #include "disk/roots.h"
+#include "data-folders.h"
 #include "elsewhere.h"
 #include "host/request.h"
 #include "script-failure.h"
@@ -21,6 +23,7 @@
 #include "deephaven/vendor-scripts.h"
 
 #define LOGS "-/var/log/deephaven"
+#define LOCKS "-/run/lock"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* systemd ends the script by itself; this is for a systemd that does not */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
 #define EXIT_EXEC 203                   /* as in systemd.exec(5) */
@@ -41,6 +44,7 @@ int script_exec(const char *live_device, char *const *argv) {
 
         if (!device || streq(device, live_device))
                 return SCRIPT_EXIT_NAMESPACE;
+        data_folders_make();
         execv(argv[0], argv);
         fprintf(stderr, "%s cannot be run: %m\n", argv[0]);
         return EXIT_EXEC;
@@ -79,12 +83,13 @@ static void surroundings_done(Surroundings *around) {
 static int script_unit_message(const Call *c, const Script *s, const char *unit, const Surroundings *around,
                                sd_bus_message **ret) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
-                            *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device();
+                            *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device(),
+                            *folders = data_folders_describe();
         const char *identifier = strrchr(s->argv[0], '/') + 1;
         UnitProperties p;
         int r;
 
-        if (!title || !user || !device)
+        if (!title || !user || !device || !folders)
                 return -ENOMEM;
         r = unit_properties_open(c->bus, unit, title, &p);
         if (r < 0)
@@ -99,8 +104,13 @@ static int script_unit_message(const Call *c, const Script *s, const char *unit,
         unit_property(&p, "BindPaths", "a(ssbt)", 1, around->work, WORKING_DIRECTORY, 0, (uint64_t) 0);
         unit_property(&p, "WorkingDirectory", "s", WORKING_DIRECTORY);
         /* What a root shell of an operator has, and DH_ADMIN_USER as "source dh_users" sets it. */
-        unit_property(&p, "Environment", "as", 4, user, "HOME=/root", "USER=root", "LOGNAME=root");
+        unit_property(&p, "Environment", "as", 5, user, "HOME=/root", "USER=root", "LOGNAME=root", folders);
         unit_property_writable(&p, around->writable);
+        /* Of two settings for the same path the read-only one wins, so ProtectHome= would keep root's home read-only. */
+        if (strv_contains(around->writable, "/root"))
+                unit_property(&p, "ReadOnlyPaths", "as", 2, "-/home", "-/run/user");
+        else
+                unit_property(&p, "ProtectHome", "s", "read-only");
         add_copies(&p, around->copies, around->copied);
         if (s->stage)
                 add_copies(&p, around->copies, s->stage->roots);
@@ -165,7 +175,7 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
                         return r;
         }
 
-        if (strv_append(&around->writable, LOGS) < 0 ||
+        if (strv_append(&around->writable, LOGS) < 0 || strv_append(&around->writable, LOCKS) < 0 ||
             (s->writable && strv_append(&around->writable, s->writable) < 0))
                 return -ENOMEM;
 
@@ -235,7 +245,7 @@ static void call_on_script_unit(const Call *c, const char *method, const char *u
 }
 
 static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
-                     char **reterr) {
+                     const char *why, char **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         const char *result;
         int r;
@@ -246,9 +256,14 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
         if (streq(job_result, "done") && streq(state.result, "success"))
                 return 0;
 
+        if (unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE && why)
+                return fail(reterr, -EREMOTEIO, "the vendor's script \"%s\" was not run: %s", s->name, why);
+
         result = streq(state.result, "success") ? job_result : state.result;
         if (s->timed_out && *s->timed_out)
                 result = "timeout";
+        if (state.exec_main_status == SCRIPT_EXIT_NAMESPACE)
+                result = why;
         return script_explain_failure(c, config, s->name, unit, result ?: "unknown", state.exec_main_status, reterr);
 }
 
@@ -270,8 +285,8 @@ static int run_unit(const Call *c, const Script *s, const Config *config, const 
         if (s->timed_out && *s->timed_out)
                 (void) (unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT + JOB_GRACE, NULL) < 0);
 
-        r = judge_end(c, s, config, unit, result, reterr);
-        call_on_script_unit(c, "UnrefUnit", unit);
+        r = judge_end(c, s, config, unit, result, why, reterr);
+        unit_release(c->bus, unit);
         return r;
 }
 

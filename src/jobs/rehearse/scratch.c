@@ -241,7 +241,8 @@ int scratch_add_members(const Work *w, View *v) {
                                    .name = node->name,
                                    .peer_url = node->peer_url,
                                    .learner = true,
-                                   .health = MEMBER_HEALTHY };
+                                   .health = MEMBER_HEALTHY,
+                                   .status = { .cluster_id = c->list->cluster_id, .member_id = node->joins } };
                 (void) snprintf(m->address, sizeof(m->address), "%s", node->address);
         }
         return 0;

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "data-folders.h"
+
+#include <glob.h>
+#include <sys/stat.h>
+
+#include "basic/string-util.h"
+#include "bus/names.h"
+
+#define FOLDERS_MAX 64U
+#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-/"
+
+/* Each folder is a word "UID:GID:MODE:PATH", after the one that it is in. */
+char *data_folders_describe(void) {
+        static const char patterns[] = DH_ETCD_DATA_PARENT "{,/*,/*/member}";
+        _cleanup_(globfree) glob_t found = {};
+        _cleanup_strv_ char **words = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        (void) glob(patterns, GLOB_BRACE, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc && i < FOLDERS_MAX; i++) {
+                const char *path = found.gl_pathv[i];
+                _cleanup_free_ char *word = NULL;
+                struct stat st;
+
+                if (path[strspn(path, PLAIN)] != '\0' || strstr(path, ".dhetcd-") || stat(path, &st) < 0 ||
+                    !S_ISDIR(st.st_mode))
+                        continue;
+
+                word = format("%u:%u:%o:%s", (unsigned) st.st_uid, (unsigned) st.st_gid, st.st_mode & 07777U, path);
+                if (!word || strv_append(&words, word) < 0)
+                        return NULL;
+        }
+
+        list = strv_join(words, " ");
+        return list ? format(DATA_FOLDERS_VARIABLE "=%s", list) : NULL;
+}
+
+void data_folders_make(void) {
+        _cleanup_free_ char *list = strdup(getenv(DATA_FOLDERS_VARIABLE) ?: "");
+        char *saved = NULL;
+
+        (void) unsetenv(DATA_FOLDERS_VARIABLE);
+        if (!list)
+                return;
+
+        for (char *word = strtok_r(list, " ", &saved); word; word = strtok_r(NULL, " ", &saved)) {
+                unsigned uid, gid, mode;
+                int path = 0;
+
+                if (sscanf(word, "%u:%u:%o:%n", &uid, &gid, &mode, &path) != 3 || path == 0)
+                        return;
+                if (mkdir(word + path, 0700) < 0 || chown(word + path, uid, gid) < 0 || chmod(word + path, mode) < 0)
+                        return;
+        }
+}

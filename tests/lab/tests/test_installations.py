@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Installations on which the vendor's page works: an addition succeeds there, at once or after the command that its
+message prints, and its rollback leaves nothing."""
+
+import re
+import unittest
+
+import sites
+from support import REFUSED, ROLLED_BACK, SUCCEEDED, RealHostCase, address, members, states
+
+from dhlab import run
+
+CONFIG = "/etc/etcd/dh/latest/config.yaml"
+ETCDCTL = "/usr/illumon/latest/bin/etcdctl.sh"
+OTHER_FILES = "find /etc/default /etc/systemd/system /usr/lib/systemd/system/dh-* /run/systemd/system /var/opt " \
+              "-type f -o -type l 2>/dev/null | sort"
+
+
+class InstallationCase(RealHostCase):
+    lab_options = {"hosts": 2, "members": 1, "keys": 100}
+    writes = 5
+
+    def sh(self, host, text):
+        return self.lab.exec(host, ["bash", "-ec", sites.PRELUDE + text]).stdout
+
+    def everywhere(self, text):
+        return [self.sh(host.name, text) for host in self.lab.hosts]
+
+    def follow_advice(self):
+        said = self.add(address(2), expect=ROLLED_BACK)
+        self.everywhere(re.search(r"Run on every node: (.*)", said)[1])
+
+    def works(self, site, advice=False, rehearse=False, added=lambda: None):
+        self.everywhere(site)
+        before, list_before, files = states(self.lab), members(self.lab), self.everywhere(OTHER_FILES)
+        if advice:
+            self.follow_advice()
+        if rehearse:
+            done = self.dhetcd("rehearse", address(2))
+            self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.add(address(2))
+        self.assert_voters(2)
+        self.lab.check_clients(complete=True)
+        added()
+
+        done = self.dhetcd("rollback", "--yes", self.newest_job()["job"])
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assert_unchanged(before, list_before)
+        self.assertEqual(self.everywhere(OTHER_FILES), files)
+        self.check_writes()
+
+
+class PackageLayouts(InstallationCase):
+    def test_flat_server_half(self):
+        self.works(sites.FLAT_SERVER_HALF)
+
+    def test_archive_for_each_server(self):
+        self.works(sites.ARCHIVE_FOR_EACH_SERVER, rehearse=True)
+
+    def test_links(self):
+        self.works(sites.LINKS_IN_THE_PACKAGE)
+
+    def test_file_beside_the_top(self):
+        self.works(sites.FILE_BESIDE_THE_TOP)
+
+
+class Scripts(InstallationCase):
+    def test_packager_reads_as_admin(self):
+        self.works(sites.PACKAGER_READS_AS_ADMIN)
+
+    def test_enable_gives_files_to_etcd(self):
+        self.works(sites.ENABLE_GIVES_FILES_TO_ETCD)
+
+    def test_unit_in_usr_lib(self):
+        self.works(sites.UNIT_IN_USR_LIB, rehearse=True)
+
+    def test_unit_linked_from_the_tree(self):
+        self.works(sites.UNIT_LINKED_FROM_THE_TREE)
+
+    def test_simple_unit_with_environment(self):
+        self.works(sites.SIMPLE_UNIT_WITH_ENVIRONMENT, advice=True)
+
+    def test_unit_starts_a_wrapper(self):
+        self.works(sites.UNIT_STARTS_A_WRAPPER)
+
+    def test_generator_installs_its_node(self):
+        certificate = "cat /etc/etcd/dh/latest/ssl/server.crt"
+        own = self.sh("dh1", certificate)
+        self.works(sites.GENERATOR_INSTALLS_ITS_NODE, added=lambda: self.assertEqual(self.sh("dh1", certificate), own))
+
+    def test_scripts_look_for_the_data(self):
+        self.works(sites.SCRIPTS_LOOK_FOR_THE_DATA, rehearse=True)
+
+    def test_packager_keeps_old_folders(self):
+        self.works(sites.PACKAGER_KEEPS_OLD_FOLDERS)
+
+    def test_config_is_a_link(self):
+        self.works(sites.CONFIG_IS_A_LINK)
+
+    def test_scripts_take_a_lock(self):
+        self.works(sites.SCRIPTS_TAKE_A_LOCK)
+
+    def test_scripts_write_to_home(self):
+        self.works(sites.SCRIPTS_WRITE_TO_HOME, advice=True)
+
+    def test_all_scripts_write_elsewhere(self):
+        self.lab.set_switch(None, writes="elsewhere")
+        self.works("mkdir -p /var/opt/deephaven; echo old >/var/opt/deephaven/history", advice=True, rehearse=True)
+        self.assertEqual(self.everywhere("cat /var/opt/deephaven/history"), ["old\n", "old\n"])
+
+
+class OwnersAndSettings(InstallationCase):
+    def test_admin_has_other_ids(self):
+        self.works(sites.ADMIN_HAS_OTHER_IDS)
+
+    def test_admin_owns_the_link(self):
+        self.works(sites.ADMIN_OWNS_THE_LINK)
+
+    def test_strict_reconfig_check_is_off(self):
+        """No reason to refuse. Once the member's file is corrected, a new node does not get the generator's line."""
+        self.everywhere("sed -i 's/^strict-reconfig-check:.*/strict-reconfig-check: false/' $TEMPLATES")
+        self.works(f"[ ! -e {CONFIG} ] || sed -i 's/^strict-reconfig-check:.*/strict-reconfig-check: false/' {CONFIG}")
+        self.sh("dh1", f"sed -i '/^strict-reconfig-check:/d' {CONFIG}")
+        self.add(address(2))
+        self.assertNotIn("strict-reconfig-check: false", self.lab.read("dh2", CONFIG))
+
+
+class DataOnItsOwnDisk(InstallationCase):
+    def mount_disk(self, host):
+        self.sh(host, f"""mkdir -p {self.data} /root/old; cp -a {self.data}/. /root/old
+            systemd-mount -q -t tmpfs -o size=900M,mode=700 tmpfs {self.data}
+            cp -a /root/old/. {self.data}; mkdir -m 700 {self.data}/lost+found""")
+
+    def setUp(self):
+        super().setUp()
+        self.data = "/var/lib/etcd/dh/" + self.sh("dh1", "readlink /etc/etcd/dh/latest").strip()
+        self.mount_disk("dh2")
+
+    def test_add_roll_back_and_add_again(self):
+        self.assertEqual(self.dhetcd("rehearse", address(2)).returncode, SUCCEEDED)
+        self.assertEqual(self.sh("dh2", f"ls -A {self.data}"), "lost+found\n")
+        self.add(address(2))
+        self.assertNotIn("data-owner", self.dhetcd("doctor").stdout)
+        self.assertEqual(self.dhetcd("rollback", "--yes", self.newest_job()["job"]).returncode, SUCCEEDED)
+
+        self.sh("dh2", f"install -D /etc/hostname {self.data}/member/old")
+        self.assertIn("--move-data-aside", self.add(address(2), expect=REFUSED))
+        self.add(address(2), options=["--move-data-aside"])
+        self.assertEqual(self.sh("dh2", f"cat {self.data}/member.dhetcd-*/old"), "dh2\n")
+        self.check_writes()
+
+    def test_rescue(self):
+        self.add(address(2))
+        self.writer.stop()
+        self.lab.cut_power("dh1")
+        done = self.dhetcd("rescue", "--yes-i-lose-quorum", host="dh2")
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assert_voters(1)
+        self.assertIn("key-000000", self.lab.etcdctl("dh2", "get", "/schema/key-000000").stdout)
+
+
+class SlowLink(InstallationCase):
+    """etcd needs about 30 s for its data, and the step, the vendor's script and systemd would each give up earlier."""
+
+    seconds = 70
+    lab_options = {"hosts": 2, "members": 1, "keys": 100, "switches": {"ca": "same"}}
+
+    def setUp(self):
+        super().setUp()
+        self.sh("dh1", f"""for i in $(seq 8); do head -c 750000 /dev/urandom | base64 -w0 | {ETCDCTL} put big$i; done
+            printf '[job]\\nStepTimeoutSec=15\\n' >/etc/dhetcd/dhetcd.conf.d/short.conf""")
+        self.sh("dh2", r"sed -i 's/^timeout 60/timeout 20/; s/^Type=notify/&\nTimeoutStartSec=22/' $ENABLE")
+        run.run(["tc", "-n", f"dhlab-{self.lab.name}", "qdisc", "add", "dev", "vb-dh2", "root", "tbf", "rate", "2mbit",
+                 "burst", "32k", "latency", "200ms"])
+
+    def test_data_that_arrives_is_waited_for(self):
+        self.assertRegex(self.dhetcd("rehearse", address(2)).stdout, r"the link carries 0\.[123] MiB/s")
+        self.add(address(2))
+        self.assert_voters(2)
+        self.assertEqual(self.sh("dh2", "systemctl show --value -p NRestarts,DropInPaths dh-etcd").split(), ["0"])
+
+
+if __name__ == "__main__":
+    unittest.main()
