@@ -37,6 +37,8 @@ install_data('80-dhetcd.preset', install_dir : prefix / 'lib/systemd/system-pres
 foreach prefix_of_name, files : {
   'job' : ['sandbox.conf', 'worker.conf'],
   'probe' : ['sandbox.conf', 'worker.conf'],
+  'watch' : ['sandbox.conf', 'worker.conf'],
+  'proof' : ['sandbox.conf', 'proof.conf'],
   'host' : ['sandbox.conf', 'host.conf'],
   'users' : ['sandbox.conf', 'stranger.conf'],
   'users-private' : ['unreadable.conf'], # its name sorts after those of 'users', which count too

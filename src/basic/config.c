@@ -59,6 +59,7 @@ static const Key keys[] = {
         { "job", "KeepJobs", KEY_UNSIGNED, offsetof(Config, keep_jobs), "20", 1, 10000 },
         { "job", "KeepDays", KEY_UNSIGNED, offsetof(Config, keep_days), "90", 1, 36500 },
         { "job", "KeepBackups", KEY_UNSIGNED, offsetof(Config, keep_backups), "7", 1, 10000 },
+        { "backup", "Directory", KEY_PATH, offsetof(Config, backup_directory), NULL },
         { "recover", "BudgetSec", KEY_SECONDS, offsetof(Config, recover_budget_usec), "300", 1, 86400 },
         { "recover", "RetryBudgetSec", KEY_SECONDS, offsetof(Config, retry_budget_usec), "30", 1, 86400 },
         { "scripts", "CopyPaths", KEY_PATHS, offsetof(Config, script_copy_paths), NULL },

@@ -46,6 +46,7 @@ typedef struct Config {
         unsigned keep_jobs;
         unsigned keep_days;
         unsigned keep_backups;
+        char *backup_directory; /* NULL: backups are in the jobs' own folders */
 
         char *textfile_directory; /* of node_exporter; "": none */
 

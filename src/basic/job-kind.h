@@ -19,7 +19,9 @@
         X(REHEARSE, rehearse) /* an addition, tried without touching the cluster */                                    \
         X(DEFRAG, defrag)     /* of every member's database; its one node is this host */                              \
         X(RENEW, renew)       /* of every member's certificates; its one node is this host */                          \
-        X(BACKUP, backup)     /* of etcd's data; its one node is this host, which keeps it */
+        X(RESTORE, restore)   /* all members to the data of a backup; its one node is this host */                     \
+        X(VERIFY_BACKUP, verify_backup) /* in a throwaway etcd; its one node is this host */                           \
+        X(BACKUP, backup)               /* of etcd's data; its one node is this host, which keeps it */
 
 #define X(NAME, name) JOB_##NAME,
 typedef enum JobKind { JOB_KINDS(X) _JOB_KIND_MAX, _JOB_KIND_INVALID = -22 /* -EINVAL */ } JobKind;
@@ -42,6 +44,7 @@ typedef struct JobTraits {
         bool adds;          /* its nodes join the cluster */
         bool rehearses;     /* with `adds`: they are only tried, and nothing of the job remains */
         bool removes;       /* a member leaves for good: its node or, if it also adds, the option "old" */
+        bool leaves_out;    /* it may end a stuck job, and leaves silent members out: they are stopped on return */
         bool queues;        /* it waits for other jobs, instead of being refused */
         bool previews;      /* "dhetcd plan" shows what it would do */
 

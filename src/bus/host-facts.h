@@ -19,6 +19,16 @@ typedef struct HostFacts {
         const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
         const json_t *obstacles; /* why a job could not change this host's files */
         int64_t state_free_bytes;
+        struct { /* where [backup] Directory= is set; else NULL */
+                const char *path;
+                int64_t free_bytes;
+                bool with_data;
+        } backup_directory;
+        struct { /* the newest rescue or restore of this host's member; disk/backup/backup-store.h */
+                const char *job, *kind;
+                int64_t usec;
+                const json_t *left_out;
+        } origin;
         bool state_with_data; /* dhetcd's state is on the file system of etcd's data */
         struct {
                 const char *job, *coordinator; /* NULL: this host is not locked */
@@ -69,6 +79,12 @@ typedef struct HostFacts {
         /* Of Examine alone. */
         const json_t *journal;   /* the newest lines of dh-etcd, of a day at most */
         const json_t *open_jobs; /* [ { "job", "state", "text" } ]: of this host, that have not ended everywhere */
+        struct {                 /* the newest good one of this host */
+                const char *job;
+                int64_t usec;
+                bool proved;
+                bool nightly; /* dhetcd-backup.timer is enabled */
+        } backup;
         int64_t etcd_uid;
         const json_t *data_owners; /* [ { "path": below the data directory, "uid", "gid" } ]: one entry of each owner */
         struct {

@@ -54,6 +54,8 @@ typedef struct Args {
         bool all_roles;              /* cnf remove */
         char **roles;                /* of new nodes in cluster.cnf */
         bool dry_run;
+        const char *export; /* backup: the file, or "-" */
+        bool verify;
         bool fix; /* doctor */
 } Args;
 
@@ -84,6 +86,7 @@ int verb_trust(int argc, char **argv);
 int verb_cnf(int argc, char **argv);
 int verb_start(int argc, char **argv); /* of every kind of job that has a synopsis in job-kind.c */
 int verb_backup(int argc, char **argv);
+int verb_restore(int argc, char **argv);
 
 /* client.c: org.dhetcd1.Manager of this host. These print failures to standard error and return an exit code. */
 int client_open(sd_bus **ret);

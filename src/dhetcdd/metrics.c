@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
+#include "disk/backup/backup-store.h"
 
 /* By what became of them. */
 typedef struct Steps {
@@ -49,6 +50,21 @@ static void put_last_backup(FILE *f, const JobQueue *q) {
         write_metric_header(f, "dhetcd_last_backup_timestamp_seconds",
                             "When the last successful backup on this host ended; 0 if there is none.");
         fprintf(f, "dhetcd_last_backup_timestamp_seconds %.3f\n", (double) newest / USEC_PER_SEC);
+}
+
+static void put_good_backups(FILE *f, const char *jobs_dir) {
+        StoredBackup good, proved;
+
+        backup_store_newest(jobs_dir, /* proved= */ false, &good);
+        write_metric_header(
+                f, "dhetcd_last_good_backup_timestamp_seconds",
+                "When the newest backup of any job was made that has not failed a verification; 0 if there is none.");
+        fprintf(f, "dhetcd_last_good_backup_timestamp_seconds %.3f\n", (double) good.usec / USEC_PER_SEC);
+
+        backup_store_newest(jobs_dir, /* proved= */ true, &proved);
+        write_metric_header(f, "dhetcd_last_verified_backup_timestamp_seconds",
+                            "When the newest backup was made that has passed a verification; 0 if there is none.");
+        fprintf(f, "dhetcd_last_verified_backup_timestamp_seconds %.3f\n", (double) proved.usec / USEC_PER_SEC);
 }
 
 static void put_result(FILE *f, const Job *j) {
@@ -107,6 +123,7 @@ char *metrics_format(const JobQueue *q, const char *jobs_dir) {
                 return NULL;
         put_states(f, q);
         put_last_backup(f, q);
+        put_good_backups(f, jobs_dir);
         if (last) {
                 put_result(f, last);
                 r = put_steps(f, last, jobs_dir);

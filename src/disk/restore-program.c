@@ -115,3 +115,40 @@ int restore_program_find(const char *const *directories, char **ret, char **rete
                     "belongs to its etcd in %s",
                     objections ?: "etcdutl and etcdctl were not found", where);
 }
+
+bool restore_program_bumps(const char *program) {
+        const char *const argv[] = { program, "snapshot", "restore", "--help", NULL };
+        _cleanup_free_ char *output = NULL;
+
+        return program_read(argv, VERSION_SECONDS, &output) >= 0 && strstr(output, "--bump-revision");
+}
+
+int restore_program_command(const RestoreCommand *c, char ***ret) {
+        const char *const always[] = {
+                c->program,
+                "snapshot",
+                "restore",
+                c->snapshot,
+                "--name",
+                c->name,
+                "--initial-advertise-peer-urls",
+                c->peer_url,
+                "--initial-cluster",
+                c->cluster,
+                "--initial-cluster-token",
+                c->token,
+                NULL,
+        };
+        _cleanup_free_ char *bump = format("--bump-revision=%lld", (long long) c->bump);
+        _cleanup_strv_ char **command = strv_copy((char *const *) always);
+
+        if (!bump || !command)
+                return -ENOMEM;
+        if (!c->has_checksum && strv_append(&command, "--skip-hash-check") < 0)
+                return -ENOMEM;
+        if (c->bump > 0 && (strv_append(&command, bump) < 0 || strv_append(&command, "--mark-compacted") < 0))
+                return -ENOMEM;
+
+        *ret = TAKE_PTR(command);
+        return 0;
+}

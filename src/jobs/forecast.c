@@ -73,6 +73,16 @@ unsigned forecast_seconds(Work *w, const Step *step) {
         return seconds_of(w, step, &f);
 }
 
+/* After the point of no return only "dhetcd rollback" undoes a step, and that takes back additions alone. */
+static const char *rollback_of(const Work *w, size_t i) {
+        bool revertible = job_adds_members(w->request->kind) && !job_traits(w->request->kind)->removes;
+
+        for (size_t k = 0; k < i && !revertible; k++)
+                if (w->steps.steps[k]->point_of_no_return)
+                        return NULL;
+        return w->steps.steps[i]->undoes;
+}
+
 static json_t *forecast_step(Work *w, size_t i) {
         const Step *s = w->steps.steps[i];
         StepForecast f = {};
@@ -88,7 +98,7 @@ static json_t *forecast_step(Work *w, size_t i) {
                          hosts_of_step(w, s, s->changes | s->asks), "changes", (int) (s->changes != 0 || s->undoes),
                          "skipped", (int) f.skipped, "restarts", restarted_hosts(w, s, &f), "perhaps", (int) f.perhaps,
                          "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
-                         (int) outage_of(w, s, &f), "rollback", s->undoes, "point_of_no_return",
+                         (int) outage_of(w, s, &f), "rollback", rollback_of(w, i), "point_of_no_return",
                          (int) s->point_of_no_return);
 }
 

@@ -77,14 +77,19 @@ static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
         _cleanup_json_ json_t *cluster = NULL, *forecast = NULL;
         int r = w->steps.steps[0]->apply(w, reterr);
 
-        RET_GATHER(r, cluster_status(w, &cluster, r < 0 ? NULL : reterr));
+        if (w->request->kind == JOB_RESTORE) /* it needs no cluster */
+                (void) (cluster_status(w, &cluster, NULL) < 0);
+        else
+                RET_GATHER(r, cluster_status(w, &cluster, r < 0 ? NULL : reterr));
         if (json_object_set(answer, "cluster", cluster ?: json_null()) < 0)
                 return -ENOMEM;
         if (r < 0)
                 return r;
         if (job_traits(w->request->kind)->nodes_max > 0) /* the hazards are those of a change of members */
-                warn_of_version(w, cluster);
-        warn_of_locks(w);
+                if (w->request->kind != JOB_RESTORE) {
+                        warn_of_version(w, cluster);
+                        warn_of_locks(w);
+                }
         forecast = forecast_job(w);
         return forecast && json_object_update(answer, forecast) >= 0 ? 0 : -ENOMEM;
 }
@@ -99,6 +104,15 @@ static int probe_job(Work *w, const json_t *request, json_t *answer) {
             json_object_set(answer, "hazards", w->reporter.warnings) < 0)
                 return -ENOMEM;
         return 0;
+}
+
+static json_t *describe_newest_backup(const View *v) {
+        const ViewHost *h = view_newest_backup(v);
+
+        if (!h)
+                return json_null();
+        return json_pack("{ss ss? sI sb}", "host", h->address, "job", h->facts.backup.job, "usec",
+                         (json_int_t) h->facts.backup.usec, "verified", (int) h->facts.backup.proved);
 }
 
 static int examine(Work *w, json_t *answer, char **reterr) {
@@ -123,6 +137,7 @@ static int examine(Work *w, json_t *answer, char **reterr) {
                 return r;
 
         if (json_object_set_new(answer, "findings", findings_to_json(&findings)) < 0 ||
+            json_object_set_new(answer, "backup", describe_newest_backup(&v)) < 0 ||
             json_object_set_new(answer, "cluster", v.cluster.members ? view_cluster_to_json(&v) : json_null()) < 0)
                 return -ENOMEM;
         return 0;

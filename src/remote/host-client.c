@@ -162,6 +162,22 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
                     : -ENOMEM;
 }
 
+int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const void *data, size_t size,
+                        uint64_t timeout, char **reterr) {
+        _cleanup_free_ char *text = base64_encode(data, size);
+
+        if (!text)
+                return -ENOMEM;
+        return host_client_call(
+                h, HOST_METHOD(Deliver),
+                json_pack("{ss sI so}", "job", job, "offset", (json_int_t) offset, "backup", json_string_nocheck(text)),
+                timeout, NULL, reterr);
+}
+
+int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) {
+        return host_client_call(h, HOST_METHOD(CheckRestore), json_object(), timeout, ret, reterr);
+}
+
 /* ---- changing ---- */
 
 int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t timeout,

@@ -90,7 +90,8 @@ int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, 
 
 /* TakeLock(job, from, coordinator) → known, locked, outcome, revert: what any of the lost hosts `from` has locked, or
  * nobody, is from now on locked by `coordinator`, and no other's calls are heeded. A host is not locked if it does not
- * know the job (known: false), or if the job has ended there; that is `outcome`. `revert` is the plan's. */
+ * know the job (known: false), or if the job has ended there; that is `outcome`. `revert` is the plan's, and so is a
+ * further member, `decided`. */
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
                    json_t **ret, char **reterr) _must_check_;
 
@@ -132,6 +133,13 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
                  char **reterr) _must_check_;
 
+/* Deliver(job, backup (Base64), offset): a part of host/JOB/package/etcd.snapshot. Restore verifies the whole. */
+int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const void *data, size_t size,
+                        uint64_t timeout, char **reterr) _must_check_;
+
+/* CheckRestore() → program, bumps: the etcdutl or etcdctl that restores, and whether it can raise the revision. */
+int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
+
 /* METHOD(job, step, timeout, …): calls that change this host. The vendor's scripts run in sandboxed units,
  * dhetcd-exec-JOB-STEP-SCRIPT.service, each for no longer than `timeout`. `options` (taken) has the other members:
  *   Generate   "servers": [ADDRESS], "cluster_id", "members" (src/deephaven/clients/membership.h). config_generator.sh
@@ -146,6 +154,12 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
  *   FillDataDirectory     "snapshot": JOB. With the etcd.snapshot of this host's JOB, as the data of a cluster of
  *              this member alone; without it, with a copy of what this step has moved aside
  *   Defragment, Renew     src/host/maintain/defrag.c and renew.h
+ *   Restore    "action", which may be repeated, and is one of
+ *              stage    "sha256", "cluster", "token", "bump", "keep_used": the delivered backup, beside the present data
+ *              block    dh-etcd cannot be started any more; unblock: it can
+ *              swap     dh-etcd is stopped, and the staged data takes the place of the present data
+ *              finish   "kind", "left_out": the job is this host's origin from now on, and cannot be undone
+ *              start    the same, then unblock and start; only if this host's copy of the plan says "decided"
  *   OwnDataDirectory      the data directory, /var/lib/etcd/dh and all in them become etcd's, though they are in use */
 int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
                 char **reterr) _must_check_;

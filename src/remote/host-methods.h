@@ -34,7 +34,7 @@ typedef enum MethodFlags {
         X(TryConnect, try_connect, 0)                                                                                  \
         X(Survey, survey, 0)                                                                                           \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
-        X(Settings, settings, METHOD_LOCKED)                                                                           \
+        X(Settings, settings, 0)                                                                                       \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
         X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                            \
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
@@ -45,6 +45,8 @@ typedef enum MethodFlags {
         X(OwnDataDirectory, own_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                          \
         X(Defragment, defragment, METHOD_DOES | METHOD_REPLAYED)                                                       \
         X(Renew, renew, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                  \
+        X(CheckRestore, check_restore, METHOD_INSPECTS)                                                                \
+        X(Restore, restore, METHOD_DOES | METHOD_ADMIN)                                                                \
         X(ManageUnit, manage_unit, METHOD_DOES | METHOD_REPLAYED)                                                      \
         X(Undo, undo, METHOD_DOES)
 

@@ -4,7 +4,7 @@
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
  * SIGTERM means: roll back, then end. "follow" brings hosts that were lost to the end that the job had
- * without them. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service; "elect" is
+ * without them, and "watch" waits for those hosts too. "prove" runs a throwaway etcd on a backup. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service; "elect" is
  * that of dhetcd-etcd-election.service.
  *
  * Exit status: 0 succeeded, 1 refused, failed or not begun, 10 rolled back, 11 stuck. */
@@ -16,15 +16,13 @@
 
 #include "basic/error.h"
 #include "election.h"
+#include "prove.h"
 #include "terminal.h"
 #include "jobs/checks/check.h"
-#include "jobs/cluster/cluster.h"
-#include "jobs/core/hosts.h"
 #include "jobs/probe.h"
-#include "jobs/recover/lost-host.h"
+#include "jobs/recover/job-recover.h"
 #include "jobs/recover/revert.h"
 #include "jobs/recover/takeover.h"
-#include "jobs/steps/steps.h"
 #include "jobs/window.h"
 #include "jobs/core/work.h"
 #include "txn/txn-failpoints.h"
@@ -40,9 +38,9 @@ enum {
 #define PAUSE (5 * USEC_PER_SEC)
 #define SECONDS_MAX 86400UL
 
-typedef enum Verb { RUN, RECOVER, RETRY, REVERT, FOLLOW, _VERB_MAX } Verb;
+typedef enum Verb { RUN, RECOVER, RETRY, REVERT, FOLLOW, WATCH, _VERB_MAX } Verb;
 
-static int exit_status(int state) {
+static int exit_status(TxnState state) {
         switch (state) {
         case TXN_SUCCEEDED:
                 return EXIT_SUCCEEDED;
@@ -56,124 +54,18 @@ static int exit_status(int state) {
         }
 }
 
-static int run_job(Work *w, char **reterr) {
-        int r = window_arm(w);
-
-        return r < 0 ? fail(reterr, r, "no timer for the end of the window: %s", strerror(-r))
-                     : txn_run(w->transaction, reterr);
-}
-
-/* What the dead worker knew: the plan, and what its log says. */
-static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) {
-        int r = 0;
-
-        if (w->roster.n_hosts == 0) {
-                r = work_load_plan(w, reterr);
-                if (r >= 0)
-                        r = work_set_coordinator(w, reterr);
-                if (r < 0)
-                        return r;
-        }
-        if (others_were_asked(w) || txn_recall(w->transaction, JOB_TAKEOVER_NOTE))
-                r = lost_host_recall(w, without, reterr);
-        else if (job_traits(w->request->kind)->nodes_max > 0)
-                FOREACH_HOST (h, w, HOSTS_ALL)
-                        h->hold = HOLD_NONE;
-        if (r < 0)
-                return r;
-        FOREACH_HOST (h, w, HOSTS_NEW) {
-                host_set_promoted(h, work_was_begun(w, &step_promote, h->joins)); /* until the member list is read */
-                if (txn_is_open(w->transaction, step_that_adds(w, h->joins)) ||
-                    txn_is_open(w->transaction, work_step(w, &step_promote, h->joins)))
-                        cluster_note_late(w);
-        }
-        /* A node that is taken out of the cluster again has no client of etcd any more, and needs none. */
-        r = work_open_etcd(w, reterr);
-        return txn_is_back(w->transaction) || !needs_etcd ? 0 : r;
-}
-
-static int recover(Work *w, const TxnLimits *limits, bool retry, const char *without, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
-        const char *result = getenv("SERVICE_RESULT"), *status = getenv("EXIT_STATUS"); /* as ExecStopPost= */
-        _cleanup_free_ char *why = NULL, *what = job_phrase(job_traits(w->request->kind)->noun, w->request->nodes),
-                            *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
-        bool checking; /* whether what has succeeded can be rolled back */
-        TxnState state;
+static int run_job(Work *w, TxnState *ret, char **reterr) {
         int r;
 
-        w->installer_cancel_fd = -1; /* no installer is begun */
-        r = txn_log_read(w->dir, &records, NULL, reterr);
+        r = window_arm(w);
+        if (r < 0)
+                return fail(reterr, r, "no timer for the end of the window: %s", strerror(-r));
+        r = txn_run(w->transaction, reterr);
         if (r < 0)
                 return r;
-        state = txn_state_of(records);
-        if (txn_state_is_final(state) || (state == TXN_STUCK && !retry))
-                return state;
-        checking = txn_is_checking_revert(records);
-        if (!checking)
-                work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL,
-                           "Recovering the %s, which was left %s%s", what ?: w->job, txn_state_to_string(state),
-                           how ?: "");
-        r = recall(w, /* needs_etcd= */ !checking, without, &why);
-        if (r >= 0)
-                r = takeover_prepare(w, limits, reterr);
-        else if (r == -ENOENT && w->roster.n_hosts == 0) /* without a plan nothing was begun but the preflight */
-                r = 0;
-        else if (without && r == -EINVAL)
-                r = txn_end(w->transaction, TXN_STUCK, why, reterr);
-        else
-                r = takeover_not_possible(w, r, error_text(why, r), reterr);
-        if (r != 0)
-                return r;
-        return checking ? work_recover_revert_check(w, limits, reterr) : txn_recover(w->transaction, reterr);
-}
 
-/* While we were at it another host took the job over: its outcome is ours. */
-static int give_way(Work *w, const TxnLimits *limits, int r, char **reterr) {
-        bool over = r != TXN_STUCK && r != -ESTALE;
-
-        if (over || job_traits(w->request->kind)->nodes_max == 0 || w->roster.n_hosts == 0 || w->taken_over_from ||
-            takeover_was_lost(w) <= 0)
-                return r;
-        work_no_cancel(w);
-        return recover(w, limits, /* retry= */ true, NULL, reterr);
-}
-
-/* Rolls back what has succeeded; refused where that would undo more than the addition itself did. */
-static int revert(Work *w, const TxnLimits *limits, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
-        _cleanup_free_ char *why = NULL;
-        bool checking; /* it has locked hosts */
-        int r;
-
-        r = txn_log_read(w->dir, &records, NULL, reterr);
-        if (r < 0)
-                return r;
-        if (txn_state_of(records) != TXN_SUCCEEDED && txn_state_of(records) != TXN_FAILED)
-                return recover(w, limits, /* retry= */ true, NULL, reterr);
-        r = recall(w, /* needs_etcd= */ true, NULL, &why);
-        checking = r >= 0;
-        if (r >= 0)
-                r = work_check_revert(w, w->request->force, &why);
-        if (r >= 0)
-                return txn_revert(w->transaction, "rolled back after it had succeeded", reterr);
-
-        work_event(w, EVENT_TXN_REVERT_REFUSED, LOG_ERR, NULL,
-                   "Job %s cannot be rolled back, and nothing was changed: %s", w->job, error_text(why, r));
-        r = checking ? work_end_revert_check(w, limits, error_text(why, r), reterr)
-                     : txn_refuse_revert(w->transaction, error_text(why, r), reterr);
-        return r != 0 ? r : TXN_REFUSED;
-}
-
-static int follow_lost_hosts(Work *w, char **reterr) {
-        int r = work_load_plan(w, reterr);
-
-        if (r >= 0)
-                r = work_set_coordinator(w, reterr);
-        if (r >= 0)
-                r = work_open_etcd(w, reterr);
-        if (r >= 0)
-                r = lost_host_follow(w, reterr);
-        return r < 0 ? r : TXN_SUCCEEDED;
+        *ret = (TxnState) r;
+        return 0;
 }
 
 /* logind is asked not to shut down until we end. Without logind, or where it refuses, a shutdown only means that the
@@ -206,7 +98,7 @@ static int open_cancel_fd(void) {
 
 /* A verb, a job, and with "retry" a number of seconds and perhaps the address of a host. */
 static int parse_arguments(int argc, char *argv[], Verb *ret, uint64_t *ret_budget) {
-        static const char *const names[_VERB_MAX] = { "run", "recover", "retry", "revert", "follow" };
+        static const char *const names[_VERB_MAX] = { "run", "recover", "retry", "revert", "follow", "watch" };
         unsigned long seconds = 0;
         char *end = NULL;
 
@@ -223,19 +115,48 @@ static int parse_arguments(int argc, char *argv[], Verb *ret, uint64_t *ret_budg
         return 0;
 }
 
-static int work(Work *w, Verb verb, uint64_t budget, const char *without, char **reterr) {
-        TxnLimits limits = { .recover_usec = budget ?: w->config->recover_budget_usec, .pause_usec = PAUSE };
-        int r;
+static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnState *ret, char **reterr) {
+        const Recovery how = {
+                .limits = { .recover_usec = budget ?: w->config->recover_budget_usec, .pause_usec = PAUSE },
+                .retry = verb == RETRY,
+                .without = without,
+        };
+        int r, taken;
 
-        r = txn_new(w->dir, w->steps.steps, w->steps.n, &work_ops, &limits, w, &w->transaction, reterr);
+        r = txn_new(w->dir, w->steps.steps, w->steps.n, &work_ops, &how.limits, w, &w->transaction, reterr);
         if (r < 0)
                 return r;
         (void) sd_notify(0, "READY=1");
-        r = verb == RUN      ? run_job(w, reterr)
-            : verb == REVERT ? revert(w, &limits, reterr)
-            : verb == FOLLOW ? follow_lost_hosts(w, reterr)
-                             : recover(w, &limits, verb == RETRY, without, reterr);
-        return verb == FOLLOW ? r : give_way(w, &limits, r, reterr);
+
+        switch (verb) {
+        case FOLLOW:
+        case WATCH:
+                *ret = TXN_SUCCEEDED;
+                return job_follow_hosts(w, verb == WATCH, reterr);
+        case RUN:
+                r = run_job(w, ret, reterr);
+                break;
+        case REVERT:
+                r = job_revert(w, &how, ret, reterr);
+                break;
+        default:
+                r = job_recover(w, &how, ret, reterr);
+        }
+        if (r != -ESTALE && (r < 0 || *ret != TXN_STUCK))
+                return r;
+
+        taken = job_accept_takeover(w, &how, ret, reterr);
+        return taken == 0 ? r : taken;
+}
+
+static int prove_and_report(const char *dir, int cancel_fd) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = prove_run(dir, cancel_fd, &why);
+        if (r < 0)
+                fprintf(stderr, "%s\n", error_text(why, r));
+        return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
 /* Nothing is changed; the answer is one line of JSON for the daemon. */
@@ -303,6 +224,7 @@ int main(int argc, char *argv[]) {
         _cleanup_close_ int cancel_fd = -EBADF;
         _cleanup_(work_freep) Work *w = NULL;
         _cleanup_free_ char *why = NULL;
+        TxnState state = TXN_STUCK;
         uint64_t budget;
         Verb verb;
         int r;
@@ -317,6 +239,10 @@ int main(int argc, char *argv[]) {
                 cancel_fd = open_cancel_fd();
                 return probe_and_print(argv[2], cancel_fd);
         }
+        if (argc == 3 && streq(argv[1], "prove")) {
+                cancel_fd = open_cancel_fd();
+                return prove_and_report(argv[2], cancel_fd);
+        }
         if (argc >= 4 && streq(argv[1], "terminal"))
                 return terminal_exec(argv[2], argv + 3);
         if (argc == 4 && streq(argv[1], "elect")) {
@@ -326,9 +252,10 @@ int main(int argc, char *argv[]) {
                 return EXIT_REFUSED;
         }
         if (parse_arguments(argc, argv, &verb, &budget) < 0) {
-                fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow JOB\n"
+                fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow|watch JOB\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"
+                                "       dhetcd-worker prove DIRECTORY\n"
                                 "       dhetcd-worker checks\n"
                                 "       dhetcd-worker elect CLUSTER-ID MEMBER-ID\n"
                                 "       dhetcd-worker terminal DEVICE PROGRAM [ARGUMENT]...\n"
@@ -337,10 +264,11 @@ int main(int argc, char *argv[]) {
         }
 
         cancel_fd = open_cancel_fd();
-        inhibit_shutdown();
+        if (verb != WATCH)
+                inhibit_shutdown();
         r = work_load(argv[2], verb == RECOVER || verb == RETRY || verb == FOLLOW ? -1 : cancel_fd, &w, &why);
         if (r >= 0)
-                r = work(w, verb, budget, argc == 5 ? argv[4] : NULL, &why);
+                r = work(w, verb, budget, argc == 5 ? argv[4] : NULL, &state, &why);
         if (r < 0) {
                 EventContext context = { .job = argv[2], .error = r };
 
@@ -349,5 +277,5 @@ int main(int argc, char *argv[]) {
                           error_text(why, r));
                 return EXIT_STUCK;
         }
-        return exit_status(r);
+        return exit_status(state);
 }

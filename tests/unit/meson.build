@@ -6,6 +6,7 @@ else
   # test-NAME.c tests src/*/NAME.c: NAME : [what else it is compiled of, what it is linked with].
   unit_tests = {
     'authorities' : [[], disk],
+    'backup-file' : [[], disk],
     'calendar' : [['../../src/cli/verbs/calendar.c'], basic],
     'checks' : [['view-fixture.c'], jobs],
     'client-folder' : [[], survey],
@@ -16,6 +17,7 @@ else
     'config-yaml-edit' : [[], disk],
     'data-directory' : [[], disk],
     'data-place' : [[], disk],
+    'data-swap' : [[], disk],
     'endpoints' : [[], disk],
     'etcd-client' : [['etcd-node.c'], etcd],
     'etcd-endpoint' : [[], etcd],
@@ -29,7 +31,7 @@ else
     'job-steps' : [['../../src/dhetcdd/job-steps.c'], basic],
     'known-hosts' : [[], remote],
     'live' : [['../../src/cli/live.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
-    'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/metrics.c'], txn],
+    'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/metrics.c'], [txn, disk]],
     'package' : [[], disk],
     'pager' : [['../../src/cli/pager.c'], basic],
     'plan' : [[], jobs],
@@ -40,7 +42,6 @@ else
       '../../src/cli/report/report-svg.c', '../../src/cli/report/report-tolerance.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'record-format' : [[], [txn, disk]],
-    'rescue-snapshot' : [[], jobs],
     'restore-program' : [[], disk],
     'roster' : [[], jobs],
     'schedule' : [[], disk],

@@ -7,6 +7,7 @@
 #include "cli/follow.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "verb-restore.h"
 
 static const Column columns[] = {
         { "SAVED", "usec", CELL_TIME },
@@ -68,8 +69,8 @@ static int list_snapshots(sd_bus *bus) {
                 return print_json(list);
         k = table_show(columns, ELEMENTSOF(columns), list);
         if (args.legend)
-                printf("\nKeep a copy on another host, too. Where the quorum is lost for good: dhetcd rescue "
-                       "--from-snapshot=JOB\n");
+                printf("\nKeep a copy on another host, too: dhetcd backup --export=FILE. To go back to one: dhetcd "
+                       "restore JOB\n");
         return k;
 }
 
@@ -77,9 +78,23 @@ int verb_backup(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int k;
 
+        if (args.list + args.verify + (args.export != NULL) > 1 || (argv[1] && !args.verify && !args.export)) {
+                fprintf(stderr,
+                        "dhetcd: The form is: dhetcd backup [--list | --export=FILE [JOB] | --verify [BACKUP]]\n");
+                return EXIT_USAGE;
+        }
+        if (args.export)
+                return backup_export_verb(argv[1]);
+
+        k = argv[1] ? request_backup(argv[1]) : EXIT_DONE;
+        if (k != EXIT_DONE)
+                return k;
+
         password_agent_open();
         k = client_open(&bus);
         if (k != EXIT_DONE)
                 return k;
-        return args.list ? list_snapshots(bus) : start_job(bus, "backup", NULL);
+        if (args.list)
+                return list_snapshots(bus);
+        return start_job(bus, args.verify ? "verify-backup" : "backup", NULL);
 }

@@ -6,6 +6,8 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
+#include <inttypes.h>
+
 #include "cli/table.h"
 
 static const Column columns[] = {
@@ -88,6 +90,23 @@ static int print_findings(const json_t *findings) {
         return k;
 }
 
+static void print_backup_age(const json_t *backup) {
+        uint64_t made = (uint64_t) json_get_integer(backup, "usec", 0), now = now_real();
+        uint64_t minutes = now > made ? (now - made) / (60 * USEC_PER_SEC) : 0;
+
+        if (!backup || args.json != JSON_OFF || !args.legend) /* an older dhetcdd does not say */
+                return;
+        if (made == 0) {
+                puts("No examined host has a backup; make one: dhetcd backup");
+                return;
+        }
+
+        printf("The last good backup is %" PRIu64 " h %" PRIu64 " min old%s: job ", minutes / 60, minutes % 60,
+               json_is_true(json_object_get(backup, "verified")) ? ", and verified" : "");
+        print_clean(stdout, json_get_string(backup, "job") ?: "?");
+        print_prefixed(" on ", json_get_string(backup, "host") ?: "?");
+}
+
 static int request_findings(sd_bus *bus, json_t **ret) {
         int k = client_ask(bus, "Examine", NULL, ret);
 
@@ -138,5 +157,6 @@ int verb_doctor(int argc, char **argv) {
         if (args.fix)
                 return fix(bus, findings);
         pager_open();
+        print_backup_age(json_object_get(v, "backup"));
         return show_findings(findings);
 }

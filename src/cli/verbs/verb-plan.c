@@ -9,6 +9,7 @@
 #include "cli/table.h"
 #include "verb-cluster.h"
 #include "verb-plan.h"
+#include "verb-restore.h"
 
 /* What a narrow terminal cuts comes last. */
 static const Column columns[] = {
@@ -159,6 +160,10 @@ static void print_command(const char *kind, const json_t *v) {
         _cleanup_free_ char *nodes = json_join(json_object_get(v, "nodes"), " "),
                             *options = strv_join(args.request, " ");
 
+        if (streq(kind, "restore")) { /* its arguments are among the options */
+                printf("Nothing was changed. To do it: dhetcd restore %s\n", options ?: "BACKUP");
+                return;
+        }
         if (job_traits(job_kind_from_string(kind))->nodes_max == 0) {
                 printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", options ?: "");
                 return;
@@ -246,6 +251,8 @@ int verb_plan(int argc, char **argv) {
         bool named = kind >= 0, replaces = named && job_find_option(kind, "old");
         bool takes_nodes = !named || job_traits(kind)->nodes_max > 0;
 
+        if (kind == JOB_RESTORE)
+                return plan_restore_verb(argv + 2);
         if (argc < 1 + named + replaces + takes_nodes || (replaces && argc > 4) || (!takes_nodes && argc > 2) ||
             (named && !job_traits(kind)->previews)) {
                 fprintf(stderr, "dhetcd: The form is: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD "

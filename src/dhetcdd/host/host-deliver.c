@@ -1,11 +1,48 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Deliver: the configuration package, kept for root alone. */
+/* Deliver: the configuration package, or a backup part by part, kept for root alone. */
 
 #include "basic/files/fs.h"
 #include "host-operation.h"
+#include "disk/backup/backup-file.h"
 #include "host/request.h"
+#include <fcntl.h>
+#include <sys/stat.h>
+
 #include "deephaven/package.h"
+
+/* Nothing is synced: the whole is verified before it is used, and is of no use after a crash. The first part replaces
+ * the file, which may be a link to a job's backup. */
+static int deliver_backup(HostOperation *op, const char *folder) {
+        json_int_t offset = json_get_integer(op->request, "offset", -1);
+        _cleanup_free_ char *path = format("%s/" BACKUP_SNAPSHOT, folder);
+        _cleanup_close_ int fd = -EBADF;
+        _cleanup_free_ void *data = NULL;
+        struct stat st;
+        size_t size;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        if (offset < 0 || base64_decode(host_operation_string(op, "backup"), &data, &size) < 0)
+                return host_operation_refuse(op, "a part of a backup has an offset, and its bytes as Base64");
+
+        r = mkdir_durable(folder, 0700);
+        if (r < 0)
+                return fail(&op->why, r, "%s cannot be made: %s", folder, strerror(-r));
+        if (offset == 0)
+                (void) unlink(path);
+        fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return fail(&op->why, -errno, "%s cannot be written: %s", path, strerror(errno));
+        if (offset > st.st_size || st.st_nlink != 1)
+                return host_operation_refuse(op, "the parts of a backup come in order, from its beginning");
+
+        r = lseek(fd, (off_t) offset, SEEK_SET) < 0 ? -errno : write_all(fd, data, size);
+        if (r < 0)
+                return fail(&op->why, r, "%s cannot be written: %s", path, strerror(-r));
+        return 0;
+}
 
 int host_do_deliver(HostOperation *op) {
         const char *text = host_operation_string(op, "package"), *digest = host_operation_string(op, "digest");
@@ -19,6 +56,9 @@ int host_do_deliver(HostOperation *op) {
         path = folder ? format("%s/" PACKAGE_NAME, folder) : NULL;
         if (!path)
                 return -ENOMEM;
+        if (host_operation_string(op, "backup"))
+                return deliver_backup(op, folder);
+
         r = text ? base64_decode(text, &data, &size) : -EINVAL;
         if (r < 0 || size == 0 || size > PACKAGE_SIZE_MAX)
                 return host_operation_refuse(op, "a package has 1 to %u bytes, as Base64", PACKAGE_SIZE_MAX);

@@ -47,6 +47,9 @@ static const char *const within[][2] = {
         { "Renew", "swapped" },
         { "Renew", "ended" },
         { "ManageUnit", "ended" },
+        { "Restore", "stopped" },
+        { "Restore", "unblocked" },
+        { "Restore", "ended" },
 };
 
 void host_failpoints(FILE *out) {

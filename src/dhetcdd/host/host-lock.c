@@ -229,8 +229,9 @@ int host_do_take_lock(HostOperation *op) {
                 return r;
         ours = r > 0 && streq(lock.job, op->job);
         outcome = json_get_string(ended, "outcome");
-        op->answer = json_pack("{sb sb ss? sb}", "known", plan != NULL, "locked", ours || (plan && !outcome), "outcome",
-                               outcome, "revert", ours && json_is_true(json_object_get(plan, "revert")));
+        op->answer = json_pack("{sb sb ss? sb sb}", "known", plan != NULL, "locked", ours || (plan && !outcome),
+                               "outcome", outcome, "revert", ours && json_is_true(json_object_get(plan, "revert")),
+                               "decided", json_is_true(json_object_get(json_object_get(plan, "plan"), "decided")));
         if (!op->answer)
                 return -ENOMEM;
         if (!plan)

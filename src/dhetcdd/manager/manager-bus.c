@@ -53,6 +53,10 @@ int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus
         if (r != 0)
                 return r;
 
+        r = manager_check_backup_path(message, q->kind, q->options, &text);
+        if (r < 0)
+                return manager_set_error(error, r, text);
+
         r = polkit_caller_uid(message, &uid);
         if (r >= 0)
                 r = job_request_window(q->options, &text);
@@ -63,8 +67,8 @@ int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus
                 if (r < 0)
                         return r;
         }
-        if (r == 0 && q->kind == JOB_RESCUE)
-                r = manager_check_rescue(m, q->options, &text);
+        if (r == 0 && job_traits(q->kind)->leaves_out)
+                r = manager_check_rescue(m, q->kind, q->options, &text);
         if (r == 0)
                 r = v0_resolve_backup(m->jobs_dir, q->options, &text);
         if (r == 0)

@@ -81,8 +81,12 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
 void manager_end_schedules(const Manager *m, char *const *added);
 
 /* manager-rescue.c */
-int manager_check_rescue(const Manager *m, const json_t *options, char **reterr); /* whether it may be requested now */
+int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options,
+                         char **reterr);            /* whether it may be requested now */
 void manager_end_rescued(Manager *m, const Job *j); /* j has succeeded: the stuck job whose place it took has ended */
+
+/* Refuses a backup that is named by a path unless the caller is root; a rescue has always taken one. */
+int manager_check_backup_path(sd_bus_message *message, JobKind kind, const json_t *options, char **reterr);
 
 /* manager-request.c: the request for a job. */
 typedef struct JobRequest {

@@ -5,6 +5,7 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "basic/files/json-file.h"
 #include "bus/names.h"
 #include "manager-internal.h"
 
@@ -54,6 +55,8 @@ void manager_end_job(Manager *m, Job *j, JobState state, const char *text) {
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 notify(m, j);
         manager_set_job(m, j, state, text);
+        if (job_traits(j->kind)->leaves_out)
+                manager_follow_jobs(m);
         manager_kick(m);
 }
 
@@ -115,15 +118,42 @@ void manager_recover_job(Manager *m, Job *j, bool retry, const char *without) {
         manager_kick(m);
 }
 
+/* The worker that watches for members that were left out has stopped one. */
+static void pass_news_on(Manager *m, Job *j) {
+        _cleanup_free_ char *path = format("%s/%s/" JOB_NEWS_FILE, m->jobs_dir, j->id), *said = NULL, *text = NULL;
+        _cleanup_json_ json_t *news = NULL;
+
+        if (!path || json_file_read(path, &news, NULL) < 0)
+                return;
+        said = json_join(news, ". ");
+        text = said ? format("%s. Earlier: %s", said, j->text) : NULL;
+        if (!text)
+                return;
+
+        log_event(EVENT_MEMBER_STOPPED, LOG_WARNING, &(EventContext){ .job = j->id }, "Job %s: %s", j->id, said);
+        manager_set_job(m, j, j->state, text);
+        notify(m, j);
+        (void) (unlink_durable(path) < 0);
+}
+
 void manager_follow_jobs(Manager *m) {
         for (size_t i = 0; i < m->queue.n; i++) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
-                const Job *j = m->queue.jobs[i];
+                Job *j = m->queue.jobs[i];
                 _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, m->jobs_dir, j->id);
+                bool watches = job_traits(j->kind)->leaves_out;
 
-                if (!job_state_is_open(j->state) && j->state != JOB_STUCK && path && path_exists(path) > 0 &&
-                    job_unit_message(m->bus, j, "follow", &message) >= 0)
-                        (void) sd_bus_send(m->bus, message, NULL);
+                if (job_state_is_open(j->state) || j->state == JOB_STUCK)
+                        continue;
+                if (watches)
+                        pass_news_on(m, j);
+                if (!path || path_exists(path) <= 0 ||
+                    job_unit_message(m->bus, j, watches ? "watch" : "follow", &message) < 0)
+                        continue;
+
+                (void) sd_bus_send(m->bus, message, NULL);
+                if (watches) /* it starts the worker again, should that end */
+                        ask_systemd(m, "StartUnit", "dhetcd-recover.timer");
         }
 }
 

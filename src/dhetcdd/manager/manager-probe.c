@@ -12,6 +12,7 @@
 #include "bus/units/unit-failure.h"
 #include "bus/units/unit-io.h"
 #include "manager-internal.h"
+#include "dhetcdd/v0/v0.h"
 
 #define PROBES_MAX 4U
 #define ANSWER_SIZE_MAX ((size_t) 1024 * 1024)
@@ -224,9 +225,17 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
                 if (r < 0)
                         return manager_set_error(error, r, text);
         }
-        request = json_pack("{ss so sO*}", "kind", job_traits(q.kind)->name, "nodes", json_from_strv(q.nodes),
-                            "options", q.options);
         if (r < 0)
                 return r;
+
+        r = manager_check_backup_path(message, q.kind, q.options, &text);
+        if (r < 0)
+                return manager_set_error(error, r, text);
+        r = v0_resolve_backup(m->jobs_dir, q.options, &text);
+        if (r < 0)
+                return manager_set_error(error, r, text);
+
+        request = json_pack("{ss so sO*}", "kind", job_traits(q.kind)->name, "nodes", json_from_strv(q.nodes),
+                            "options", q.options);
         return request ? begin_probe(m, message, request, error) : -ENOMEM;
 }

@@ -12,7 +12,7 @@
 
 /* The job that has locked this host must be the named one, and stuck; one of another host is taken over first, so
  * that that host does not go on with it when it comes back. */
-int manager_check_rescue(const Manager *m, const json_t *options, char **reterr) {
+int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options, char **reterr) {
         const char *named = json_get_string(options, "job");
         _cleanup_(host_lock_done) HostLock lock = {};
         const Job *j;
@@ -25,6 +25,11 @@ int manager_check_rescue(const Manager *m, const json_t *options, char **reterr)
                 return fail(reterr, -EINVAL,
                             "This host is locked by job %s of %s. Take it over first: dhetcd recover --takeover %s",
                             lock.job, lock.coordinator, lock.job);
+        if (r > 0 && !streq(lock.job, named) && kind == JOB_RESTORE)
+                return fail(reterr, -EINVAL,
+                            "This host is locked by job %s of %s. Should it be ended by the restore, run \"dhetcd "
+                            "restore %s %s\"",
+                            lock.job, lock.coordinator, SHORT(json_get_string(options, "from-snapshot")), lock.job);
         if (r > 0 && !streq(lock.job, named))
                 return fail(reterr, -EINVAL,
                             "This host is locked by job %s of %s. Should it be ended by the rescue, run \"dhetcd "
@@ -40,15 +45,36 @@ int manager_check_rescue(const Manager *m, const json_t *options, char **reterr)
 }
 
 void manager_end_rescued(Manager *m, const Job *j) {
-        const char *named = j->kind == JOB_RESCUE ? json_get_string(j->options, "job") : NULL;
+        const char *named = job_traits(j->kind)->leaves_out ? json_get_string(j->options, "job") : NULL;
         Job *stuck = named ? job_queue_find(&m->queue, named) : NULL;
         _cleanup_free_ char *text = NULL;
 
         /* It may have been asked to recover meanwhile, and waits for this one. */
         if (!stuck || (stuck->state != JOB_STUCK && stuck->state != JOB_RUNNING))
                 return;
-        text = format("the quorum was lost, and job %s made this member a cluster of its own; there is nothing to "
-                      "recover any more",
-                      j->id);
+        if (j->kind == JOB_RESTORE)
+                text = format("job %s restored a backup in its place; there is nothing to recover any more", j->id);
+        else
+                text = format("the quorum was lost, and job %s made this member a cluster of its own; there is nothing "
+                              "to recover any more",
+                              j->id);
         manager_end_job(m, stuck, JOB_RESCUED, text ?: "ended by a rescue");
+}
+
+/* Root would read the file for the caller, and run etcd on it. */
+int manager_check_backup_path(sd_bus_message *message, JobKind kind, const json_t *options, char **reterr) {
+        const char *name = json_get_string(options, "from-snapshot");
+        uid_t uid;
+        int r;
+
+        if (!name || *name != '/' || kind == JOB_RESCUE)
+                return 0;
+
+        r = polkit_caller_uid(message, &uid);
+        if (r < 0)
+                return r;
+        if (uid != 0)
+                return fail(reterr, -EINVAL,
+                            "Only root may name a backup by its file; name its job, or run this as root");
+        return 0;
 }

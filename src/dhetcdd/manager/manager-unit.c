@@ -42,6 +42,32 @@ static void set_retry(UnitProperties *p, const Job *j) {
                       j->without, 0);
 }
 
+static void set_writable(UnitProperties *p) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_free_ char *backups = NULL;
+
+        if (config_load(NULL, &config, NULL, NULL) >= 0 && config->backup_directory)
+                backups = format("-%s", config->backup_directory);
+        unit_property_writable(p, (char *[]){ (char *) DHETCD_STATE_DIR, backups, NULL });
+}
+
+/* The worker that waits for members that were left out is not the job's own: that has ended. */
+static int watch_unit_message(sd_bus *bus, const Job *j, sd_bus_message **ret) {
+        _cleanup_free_ char *title = format("Watching for the hosts that job %s went on without", j->id);
+        UnitProperties p;
+        int r;
+
+        r = title ? open_worker(bus, "watch", j->id, title, &p) : -ENOMEM;
+        if (r < 0)
+                return r;
+
+        unit_property(&p, "Type", "s", "exec");
+        unit_property(&p, "ExecStart", "a(sasb)", 1, worker, 3, worker, "watch", j->id, 0);
+        unit_property(&p, "After", "as", 2, "network.target", "dbus.service");
+        set_writable(&p);
+        return unit_properties_close(&p, ret);
+}
+
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret) {
         bool runs = streq(verb, "run");
         _cleanup_free_ char *what = runs ? job_title(j->kind, j->nodes)
@@ -56,6 +82,8 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
 
         if (!what || !title)
                 return -ENOMEM;
+        if (streq(verb, "watch"))
+                return watch_unit_message(bus, j, ret);
         r = open_worker(bus, "job", j->id, title, &p);
         if (r < 0)
                 return r;

@@ -85,6 +85,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
         case TXN_ROLLED_BACK:
                 return manager_end_job(m, j, JOB_ROLLED_BACK, reason ?: "rolled back");
         case TXN_FAILED:
+                manager_end_rescued(m, j);
                 return manager_end_job(m, j, JOB_FAILED, reason ?: "failed");
         case TXN_REFUSED:
                 if (!j->cancel)
@@ -137,6 +138,10 @@ static char *present_text(const Job *j) {
         return verb && what ? format("%s the %s", verb, what) : TAKE_PTR(what);
 }
 
+static bool needs_free_hosts(JobKind kind) {
+        return job_traits(kind)->nodes_max > 0 || kind == JOB_DEFRAG || kind == JOB_RENEW;
+}
+
 /* A stuck job that has locked this host is not tried again while another one is at work: neither would come to an end.
  */
 static bool end_behind_stuck(Manager *m, Job *j) {
@@ -144,7 +149,7 @@ static bool end_behind_stuck(Manager *m, Job *j) {
         _cleanup_free_ char *text = NULL;
         const Job *stuck;
 
-        if (job_traits(j->kind)->nodes_max == 0 || host_lock_read(&lock, NULL) <= 0)
+        if (!needs_free_hosts(j->kind) || host_lock_read(&lock, NULL) <= 0)
                 return false;
         stuck = job_queue_find(&m->queue, lock.job);
         if (!stuck || stuck->state != JOB_STUCK)

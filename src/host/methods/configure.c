@@ -6,6 +6,7 @@
  *     "peer_trust": PEM,          certificates for the file with which the member verifies its peers
  *     "client_trust": PEM,        the same for client certificates; "trust", of dhetcd 1.0, is for both
  *     "members": …, "left": …,    the clients and the package follow: see host/clients/client-edit.h
+ *     "passwords": …, "etcd_cluster_id": …,  after a restore: see host/restore/restore.h
  *     "made": STEP,               what an earlier step of the job made and kept comes first
  *     "check": true }             nothing is changed: only whether it could be */
 
@@ -13,6 +14,7 @@
 #include "host/clients/client-edit.h"
 #include "host/clients/member-trust.h"
 #include "host/edit-config.h"
+#include "host/restore/restore.h"
 
 static int configure(const Call *c, const Stage *s, char **reterr) {
         const char *peers = call_string(c, "peer_trust") ?: call_string(c, "trust");
@@ -27,6 +29,10 @@ static int configure(const Call *c, const Stage *s, char **reterr) {
                 if (r < 0)
                         return r;
         }
+        r = restore_clients(c, s, reterr);
+        if (r < 0)
+                return r;
+
         if (json_object_get(c->request, "members") || json_object_get(c->request, "clients") ||
             call_string(c, "without"))
                 return clients_update(c, s, reterr);

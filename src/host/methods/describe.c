@@ -3,6 +3,7 @@
 /* Describe: the facts of this host. What cannot be found out is null or absent: a host may be new, half set up or
  * broken, and says so in its facts instead of failing. */
 
+#include "disk/backup/backup-store.h"
 #include "host/method.h"
 
 #include <fcntl.h>
@@ -426,6 +427,31 @@ static void add_lock(json_t *facts) {
         FACT(facts, lock.coordinator, json_string(lock.coordinator));
 }
 
+static void add_origin(json_t *facts) {
+        _cleanup_json_ json_t *origin = origin_read();
+
+        if (!origin)
+                return;
+        FACT(facts, origin.job, json_incref(json_object_get(origin, "job")));
+        FACT(facts, origin.kind, json_incref(json_object_get(origin, "kind")));
+        FACT(facts, origin.usec, json_incref(json_object_get(origin, "usec")));
+        FACT(facts, origin.left_out, json_incref(json_object_get(origin, "left_out")));
+}
+
+static void add_backup_directory(json_t *facts) {
+        const char *data = json_get_string(json_object_get(facts, "data_directory"), "path");
+        _cleanup_(config_freep) Config *config = NULL;
+        struct stat backups, st;
+
+        if (config_load(NULL, &config, NULL, NULL) < 0 || !config->backup_directory)
+                return;
+        FACT(facts, backup_directory.path, string_or_null(config->backup_directory));
+        FACT(facts, backup_directory.free_bytes, free_bytes(config->backup_directory));
+        FACT(facts, backup_directory.with_data,
+             json_boolean(data && stat(config->backup_directory, &backups) >= 0 && stat(data, &st) >= 0 &&
+                          backups.st_dev == st.st_dev));
+}
+
 static void add_unit(json_t *facts, const UnitState *u) {
         FACT(facts, unit.load_state, json_string(u->load_state));
         FACT(facts, unit.active_state, json_string(u->active_state));
@@ -458,5 +484,7 @@ int describe_run(const Call *c, json_t **ret, char **reterr) {
         FACT(*ret, package_digest, package_digest());
         FACT(*ret, listening, listening());
         add_lock(*ret);
+        add_origin(*ret);
+        add_backup_directory(*ret);
         return 0;
 }

@@ -14,6 +14,7 @@
 #include "bus/host-facts.h"
 #include "bus/journal.h"
 #include "bus/names.h"
+#include "disk/backup/backup-store.h"
 #include "disk/data-owner.h"
 #include "host/method.h"
 #include "deephaven/authorities.h"
@@ -118,6 +119,17 @@ static json_t *root_client_lacks(void) {
         return list;
 }
 
+static void add_backup(json_t *facts) {
+        StoredBackup newest;
+
+        backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
+        FACT(facts, backup.job, newest.usec > 0 ? json_string(newest.job) : NULL);
+        FACT(facts, backup.usec, json_integer((json_int_t) newest.usec));
+        FACT(facts, backup.proved, json_boolean(newest.proved));
+        FACT(facts, backup.nightly,
+             json_boolean(path_exists("/etc/systemd/system/timers.target.wants/dhetcd-backup.timer") > 0));
+}
+
 int examine_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         int r = describe_run(c, ret, reterr);
@@ -130,6 +142,7 @@ int examine_run(const Call *c, json_t **ret, char **reterr) {
         FACT(*ret, open_jobs, open_jobs());
         FACT(*ret, data_owners, data_owners(config));
         add_data_parent(*ret);
+        add_backup(*ret);
         FACT(*ret, etcd_uid, etcd_uid());
         FACT(*ret, root_client_lacks, root_client_lacks());
         FACT(*ret, authority_files,

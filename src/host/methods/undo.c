@@ -12,6 +12,7 @@
 #include "host/maintain/defrag.h"
 #include "host/places.h"
 #include "host/request.h"
+#include "host/restore/restore.h"
 #include "host/scripts/elsewhere.h"
 #include "host/scripts/transfer-watch.h"
 #include "host/stage.h"
@@ -125,6 +126,11 @@ static int undo_all(const Call *c, const json_t *before, bool data_was_moved, ch
         if (r >= 0)
                 r = owners_restore(c, reterr);
         changed = changed || r > 0;
+        if (r < 0)
+                return r;
+
+        r = block_undo(c, reterr); /* only now that data and files are back */
+        changed = changed || r > 0;
         if (r >= 0 &&
             (snapshot_digest_now(host_unit_files, now, NULL) < 0 || !streq(unit_files, now) || needs_reload(c))) {
                 r = unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
@@ -156,18 +162,30 @@ static int check_restored(const Call *c, const json_t *before, bool data_was_mov
 
 /* 1: something was changed. */
 static int undo_since(const Call *c, const char *first, char **reterr) {
-        int moved = places_any_prepared(c, reterr), r = moved, changed = 0;
         _cleanup_json_ json_t *before = NULL;
+        int moved, swapped, changed, r;
 
-        if (r >= 0)
-                r = read_snapshot_note(first, &before, reterr);
-        if (r >= 0)
-                r = changed = undo_all(c, before, moved > 0, reterr);
-        if (r >= 0)
-                r = check_restored(c, before, moved > 0, reterr);
-        if (r >= 0)
-                r = call_forget_notes(c, reterr); /* what is done there from now on is not this job's */
-        return r < 0 ? r : changed > 0;
+        moved = places_any_prepared(c, reterr);
+        if (moved < 0)
+                return moved;
+        r = read_snapshot_note(first, &before, reterr);
+        if (r < 0)
+                return r;
+
+        swapped = restore_undo(c, reterr);
+        if (swapped < 0)
+                return swapped;
+        changed = undo_all(c, before, moved > 0, reterr);
+        if (changed < 0)
+                return changed;
+        r = check_restored(c, before, moved > 0, reterr);
+        if (r < 0)
+                return r;
+
+        r = call_forget_notes(c, reterr); /* what is done there from now on is not this job's */
+        if (r < 0)
+                return r;
+        return changed > 0 || swapped > 0;
 }
 
 int undo_run(const Call *c, json_t **ret, char **reterr) {

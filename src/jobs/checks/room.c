@@ -57,25 +57,28 @@ void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts)
 }
 
 void check_backup_room(Examiner *e, const ViewHost *h) {
-        uint64_t db_size = view_db_size(e->view), free_bytes = bytes_of(h->facts.state_free_bytes);
+        const char *elsewhere = h->facts.backup_directory.path, *dir = elsewhere ?: DHETCD_STATE_DIR;
+        uint64_t free_bytes = bytes_of(elsewhere ? h->facts.backup_directory.free_bytes : h->facts.state_free_bytes);
+        bool with_data = elsewhere ? h->facts.backup_directory.with_data : h->facts.state_with_data;
+        uint64_t db_size = view_db_size(e->view);
         uint64_t needed = db_size + db_size / 4 + 64 * MIB, reserve = reserve_of(&h->facts, db_size);
 
-        if (!h->this_host)
+        if (!h->this_host || (e->moment == MOMENT_RESTORE && e->view->cluster.source != LIST_OF_QUORUM))
                 return;
 
         if (free_bytes < needed)
                 finding_add(e, NULL, NULL,
                             "this host: %s has %" PRIu64 " MiB free, %" PRIu64
                             " MiB are needed for etcd's snapshot. Make room on its file system, see \"df -h %s\"",
-                            DHETCD_STATE_DIR, free_bytes / MIB, needed / MIB, DHETCD_STATE_DIR);
-        else if (h->facts.state_with_data && has_data(&h->facts) && free_bytes < db_size + reserve)
+                            dir, free_bytes / MIB, needed / MIB, dir);
+        else if (with_data && has_data(&h->facts) && free_bytes < db_size + reserve)
                 finding_add(
                         e, NULL, NULL,
                         "this host: %s is on the file system of etcd's data, which has %" PRIu64
                         " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
                         " MiB that it needs for its WAL files and for its database to grow. Make room, or keep fewer "
                         "backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list",
-                        DHETCD_STATE_DIR, free_bytes / MIB, db_size / MIB, reserve / MIB);
+                        dir, free_bytes / MIB, db_size / MIB, reserve / MIB);
 }
 
 /* A new node holds the database twice while it receives it. */

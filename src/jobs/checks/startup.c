@@ -64,6 +64,11 @@ void check_count_unequal(Examiner *e, const ViewHost *h) {
 void check_id_mismatch(Examiner *e, const ViewHost *h) {
         const char *path = shell_word(h->facts.data_directory.path, "DATA-DIR");
 
+        /* Old members that knock at a rescued or restored one make it log a mismatch too. Its data is the right one. */
+        if (h->facts.origin.job && json_array_size(h->facts.origin.left_out) > 0 &&
+            streq(h->facts.unit.active_state, "active"))
+                return;
+
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
                         "systemctl stop dh-etcd; sed -i 's/^initial-cluster-state:.*/initial-cluster-state: existing/' "
                         "%s; mv %s %s.old; systemctl start dh-etcd",

@@ -49,7 +49,7 @@ MemberCheck check_learner_state, check_learner_data;
 
 /* survivor.c */
 ClusterCheck check_quorum_is_lost;
-HostCheck check_survivor, check_survivor_votes, check_room_beside_data;
+HostCheck check_survivor, check_survivor_votes, check_room_beside_data, check_left_out_runs, check_backup_age;
 
 /* vendor-files.c */
 HostCheck check_package, check_cnf, check_vendor_files_unknown;

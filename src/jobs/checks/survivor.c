@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whether a host can go on with other data: as the survivor of a rescue, or as a member that is restored. */
+/* Rescues, restores and backups: whether a host can go on with other data, and what must hold afterwards. */
 
 #include <inttypes.h>
 
 #include "subjects.h"
 
 #define MIB ((uint64_t) 1 << 20)
-#define WAL_MARGIN (192 * MIB) /* etcd makes a WAL file of 64 MiB before it needs it, and one more */
+#define WAL_MARGIN (192 * MIB)                    /* etcd makes a WAL file of 64 MiB before it needs it, and one more */
+#define BACKUP_AGE_MAX (50 * 3600 * USEC_PER_SEC) /* two nights */
 
 /* Reports the evidence alone, since it has the next command. */
 static void refuse(Finding *f, const ViewHost *h, int error) {
@@ -162,4 +163,53 @@ void check_room_beside_data(Examiner *e, const ViewHost *h) {
                                    "the disk of %s has %" PRIu64 " MiB free, %" PRIu64 " MiB are needed",
                                    facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB),
                        h, -ENOSPC);
+}
+
+/* ---- afterwards ---- */
+
+/* Returns whether a host still runs the member that a rescue or a restore on another host has left out. */
+static bool runs_old_member(const HostFacts *current, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        const char *peer_url = facts->config.initial_advertise_peer_urls;
+
+        if (!json_has_string(current->origin.left_out, h->address) || facts->origin.usec >= current->origin.usec)
+                return false;
+        if (!streq(facts->unit.active_state, "active") && !streq(facts->unit.active_state, "activating"))
+                return false;
+        if (facts->lock.job && streq(facts->lock.job, current->lock.job)) /* a job adds it again */
+                return false;
+        return peer_url && streq(facts->cluster_id, current->cluster_id) &&
+               !strstr(current->config.initial_cluster ?: "", peer_url);
+}
+
+/* The hosts' own records tell which cluster is the current one. etcd's IDs cannot: a rescue keeps them. */
+void check_left_out_runs(Examiner *e, const ViewHost *h) {
+        FOREACH_VIEW_HOST (current, e->view) {
+                Finding *f;
+
+                if (current == h || !runs_old_member(&current->facts, h))
+                        continue;
+
+                f = finding_add(
+                        e, h->address, NULL,
+                        "its etcd runs with the old cluster's data. The current cluster is the one on %s, which "
+                        "the %s of job %s made without this member",
+                        current->address, shell_word(current->facts.origin.kind, "restore"),
+                        shell_word(current->facts.origin.job, "?"));
+                finding_command(f, h->address, "systemctl disable --now %s", DH_ETCD_UNIT);
+                return;
+        }
+}
+
+void check_backup_age(Examiner *e, const ViewHost *h) {
+        const ViewHost *newest = view_newest_backup(e->view);
+        Finding *f;
+
+        if (!h->facts.backup.nightly || !newest || (uint64_t) newest->facts.backup.usec + BACKUP_AGE_MAX > e->view->now)
+                return;
+
+        f = finding_add(e, h->address, NULL,
+                        "dhetcd-backup.timer is enabled there, but the last good backup is %" PRIu64 " hours old",
+                        (e->view->now - (uint64_t) newest->facts.backup.usec) / (3600 * USEC_PER_SEC));
+        finding_command(f, h->address, "dhetcd backup");
 }

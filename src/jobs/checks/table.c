@@ -31,6 +31,8 @@ const Check checks[] = {
          *                                     |  |  |  |  |  |  |  |  doctor
          *                                     |  |  |  |  |  |  |  |  |  rescue
          *                                     |  |  |  |  |  |  |  |  |  |  restore */
+        { "cluster-split",        "error",   { _, _, _, _, _, _, _, _, W, _, _ }, -EUCLEAN,
+          "A member that was left out runs again, and may form a second cluster", .host = check_left_out_runs },
         { "cluster-split",        "error",   { R, N, N, W, W, W, R, N, W, _, W }, -EUCLEAN,
           "Two clusters answer at the endpoints that clients use", .once = check_split },
         { "cluster-split",        "error",   { R, R, R, R, W, R, R, R, W, _, _ }, -EUCLEAN,
@@ -149,9 +151,11 @@ const Check checks[] = {
           "The configuration package does not name the present members", .host = check_package },
         { "cnf-stale",            "warning", { _, _, _, _, _, _, _, _, W, _, _ }, -EUCLEAN,
           "cluster.cnf does not name the present members, and the installer will fail", .host = check_cnf },
+        { "backup-old",           "warning", { _, _, _, _, _, _, _, _, W, _, _ }, -ESTALE,
+          "The nightly backups have stopped", .host = check_backup_age },
         { "room-low",             "warning", { W, _, W, _, _, _, _, _, W, _, _ }, -ENOSPC,
           "etcd stops when its file system is full", .member = check_member_room },
-        { "room-for-backup",      "error",   { R, _, _, R, _, R, R, _, _, _, _ }, -ENOSPC,
+        { "room-for-backup",      "error",   { R, _, _, R, _, R, R, _, _, _, R }, -ENOSPC,
           "There is no room for a backup", .host = check_backup_room },
         { "room-for-data",        "error",   { R, _, _, _, _, _, _, _, _, _, _ }, -ENOSPC,
           "A new node has no room for etcd's data", .host = check_new_node_room },

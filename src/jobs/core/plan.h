@@ -10,6 +10,7 @@
 #include "basic/job-kind.h"
 #include "txn/step.h"
 
+struct Host;
 struct Work;
 
 typedef struct Plan {
@@ -17,6 +18,9 @@ typedef struct Plan {
         unsigned n;
         int (*undo_commit)(struct Work *w, char **reterr); /* as TxnOps has it; NULL: nothing to undo */
         char *(*missing)(struct Work *w); /* as TxnOps has it, beside what holds for every job; may be NULL */
+        /* Does to a host that has missed them what the steps after the point of no return do; NULL: finish_host(). */
+        int (*finish_host)(struct Work *w, struct Host *h, char **reterr);
+        bool decides_without_etcd; /* its recovery needs no root client */
 } Plan;
 
 #define X(NAME, name) extern const Plan plan_##name;

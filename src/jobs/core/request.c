@@ -65,6 +65,7 @@ static int parse_options(Request *request, const json_t *options, const Config *
         request->wait_timeout =
                 (uint64_t) json_get_integer(options, "wait-timeout", (json_int_t) config->wait_timeout_usec);
         request->deadline = (uint64_t) json_get_integer(options, "deadline", 0);
+        request->rescue.others_are_off = is_set(options, "others-are-off");
         request->rescue.confirmed = is_set(options, "yes-i-lose-quorum");
         request->install.expects = streq(json_get_string(options, "expect"), "etcd-setup-check");
 

@@ -21,10 +21,10 @@ typedef struct Request {
         uint64_t wait_timeout; /* for the hosts' locks; microseconds */
         uint64_t deadline;     /* CLOCK_REALTIME: what is not promoted by then is rolled back; 0: none */
         struct {
-                bool confirmed;
+                bool confirmed, others_are_off;
                 char *job;      /* the stuck job that ends with the rescue; NULL: none */
                 char *snapshot; /* of a job, or a file; NULL: this member's own data */
-        } rescue;
+        } rescue;               /* also of a restore, and of the verification of a backup */
         struct {
                 char *dir;    /* the folder of the vendor's installer */
                 bool expects; /* it runs up to the failure that the vendor's page expects */

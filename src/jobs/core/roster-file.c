@@ -25,6 +25,8 @@ static json_t *plan_to_json(const Work *w) {
                          hosts);
         if (!plan)
                 return NULL;
+        if (w->roster.decided && json_object_set_new(plan, "decided", json_true()) < 0)
+                return NULL;
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (json_array_append_new(hosts, host_to_json(h)) < 0)
                         return NULL;
@@ -119,6 +121,7 @@ int work_load_plan(Work *w, char **reterr) {
         w->roster.cluster_id = strdup(json_get_string(plan, "cluster_id"));
         if (!w->roster.cluster_id)
                 return -ENOMEM;
+        w->roster.decided = json_is_true(json_object_get(plan, "decided"));
         w->roster.baseline = json_incref(json_object_get(plan, "baseline"));
         w->roster.saved_election_usec = (uint64_t) json_get_integer(plan, "election_timeout_usec", 0);
         json_array_foreach (json_object_get(plan, "hosts"), i, entry) {

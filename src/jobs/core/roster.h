@@ -61,6 +61,7 @@ typedef struct Roster {
         uint64_t saved_election_usec; /* as plan.json has it, for a recovery, which has no facts of the hosts */
         uint64_t etcd_cluster_id;     /* 0: not known, as in a recovery */
         json_t *baseline; /* the findings of the preflight (jobs/checks/check.h); NULL: it ran no such checks */
+        bool decided;     /* a restore goes forward; in every host's copy of the plan before any member starts */
 } Roster;
 
 void roster_done(Roster *roster);

@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/files/json-file.h"
 #include "bus/host-state.h"
+#include "disk/backup/backup-file.h"
 
 int job_record_read(const char *path, json_t **ret, char **reterr) {
         int r = json_file_read(path, ret, reterr);
@@ -115,6 +116,7 @@ Work *work_free(Work *w) {
         request_free((Request *) w->request);
         config_free(w->config);
         json_decref(w->shared_settings);
+        backup_free(w->backup);
         free(w->taken_over_from);
         free(w->job);
         free(w->dir);

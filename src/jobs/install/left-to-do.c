@@ -58,7 +58,13 @@ static bool changed_members(Work *w) {
                 return is_reverted(w) || replace_removed_dead(w);
         if (request->kind == JOB_RESCUE)
                 return true;
+        if (request->kind == JOB_RESTORE)
+                return work_old_member(w) != NULL;
         return !w->present && (job_adds_members(request->kind) || job_traits(request->kind)->removes);
+}
+
+static bool restored_backup(const Work *w) {
+        return job_traits(w->request->kind)->leaves_out && w->request->rescue.snapshot && !txn_is_back(w->transaction);
 }
 
 /* ---- cluster.cnf ---- */
@@ -193,7 +199,12 @@ static void find_left(Work *w, Site *s, bool changed) {
                     (changed && !s->installed.nodes))
                         leave_installer(s, outside);
         }
-        if (changed)
+        if (restored_backup(w))
+                leave(s, "restart",
+                      strdup("Deephaven's processes must be restarted on every host: their logins, watches and cached "
+                             "data are from before the restore"),
+                      NULL);
+        else if (changed)
                 leave(s, "restart",
                       strdup("Deephaven processes that are running may have to be restarted to see the new list of "
                              "members"),
@@ -209,7 +220,7 @@ void left_to_do_report(Work *w) {
         json_t *item;
         size_t i;
 
-        if (!changed && !edited_cnf && !awaits_nodes)
+        if (!changed && !edited_cnf && !awaits_nodes && !restored_backup(w))
                 return;
 
         s.left = json_array();

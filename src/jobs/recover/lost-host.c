@@ -66,7 +66,8 @@ static bool answers(Work *w, Host *h) {
 int lost_host_recall(Work *w, const char *address, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array();
         int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
-        bool found = false, behind = work_was_begun(w, &step_finish, 0); /* then listed until lost_host_catch_up() */
+        bool found = false, behind = work_was_begun(w, &step_finish, 0) ||
+                                     w->roster.decided; /* then listed until lost_host_catch_up() */
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 bool asked = streq(h->address, address), removed = h->role == ROLE_LEFT;

@@ -35,3 +35,5 @@ int lost_host_catch_up(Work *w, char **reterr) _must_check_;
 
 /* After the job has ended, brings the hosts that have returned to the same outcome, and removes them from the list. */
 int lost_host_follow(Work *w, char **reterr) _must_check_;
+/* The same again and again, whenever a host accepts connections, until none is left. */
+int lost_host_watch(Work *w, char **reterr) _must_check_;

@@ -1,129 +1,193 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A host that a job went on without is back: it is finished or rolled back, as the others were. */
+/* Hosts that a job went on without: when they are asked for, and what is reported when one is back. */
+
+#include <netdb.h>
+#include <sys/socket.h>
+#include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "jobs/steps/finish.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+#include "converge.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
-#include "jobs/remove/remove.h"
 #include "lost-host.h"
 
-static bool is_in_member_list(const EtcdMembers *members, const char *peer_urls) {
-        _cleanup_free_ char *copy = strdup(peer_urls ?: "");
-        char *rest = copy, *url;
+#define WATCH_INTERVAL (2 * USEC_PER_SEC)
+#define WATCH_RETRY (10 * USEC_PER_SEC)      /* after a host that is up could not be brought to the end */
+#define WATCH_BLIND (300 * USEC_PER_SEC)     /* ssh may reach a host in a way that a plain connection does not */
+#define WATCH_TIMEOUT (86400 * USEC_PER_SEC) /* dhetcd-recover.timer starts the next worker */
 
-        while ((url = strsep(&rest, ",")))
-                if (etcd_members_find_peer(members, url))
-                        return true;
-        return false;
+/* dhetcdd adds the text to the job's, and sends the notification. */
+static void send_news(const Work *w, const char *text) {
+        _cleanup_free_ char *path = format("%s/" JOB_NEWS_FILE, w->dir);
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_json_ json_t *news = NULL;
+
+        if (json_file_read(path, &news, NULL) < 0)
+                news = json_array();
+        if (json_array_append_new(news, json_string(text)) < 0 || json_file_write(path, news, NULL) < 0 ||
+            sd_bus_open_system(&bus) < 0)
+                return;
+        (void) sd_bus_call_method(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "RecoverAll", NULL, NULL, NULL);
 }
 
-/* 1: it is as the removed member left it. 0: it serves another cluster by now, or was added again, by any address. */
-static int is_removed(Work *w, Host *h, char **reterr) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        _cleanup_(host_facts_done) HostFacts facts = {};
-        int r = host_describe(h->client, CALL_TIMEOUT, &facts, reterr);
+static void report_return(Work *w, const Host *h, Converged what, TxnState state) {
+        _cleanup_free_ char *text = NULL;
 
-        if (r >= 0)
-                r = cluster_members(w, &members, reterr);
+        if (what == CONVERGED_NOTHING)
+                return;
+        work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h,
+                   "%s is back, and was brought to the end that job %s had elsewhere: %s", h->address, w->job,
+                   txn_state_to_string(state));
+        if (what != CONVERGED_STOPPED || !job_traits(w->request->kind)->leaves_out)
+                return;
+
+        text = format("%s returned with the old cluster's data. Its etcd was stopped and disabled, and its data kept. "
+                      "Restart Deephaven's processes there; to make it a member again: dhetcd add --move-data-aside %s",
+                      h->address, h->address);
+        if (text)
+                send_news(w, text);
+}
+
+/* Tries the listed hosts that `wanted` selects (NULL: all). Returns the number of hosts that are still listed. */
+static int follow_listed(Work *w, bool (*wanted)(Work *w, const Host *h), bool *ret_failed, char **reterr) {
+        _cleanup_json_ json_t *list = NULL, *still = json_array(), *records = NULL;
+        TxnState state;
+        JobEnd end;
+        int r;
+
+        r = txn_log_read(w->dir, &records, NULL, reterr);
         if (r < 0)
                 return r;
-        return streq(facts.cluster_id, w->roster.cluster_id) && !is_in_member_list(members, h->peer_url) &&
-               !is_in_member_list(members, facts.config.initial_advertise_peer_urls);
-}
+        state = txn_state_of(records);
+        end = state == TXN_ROLLED_BACK || !txn_was_committed(records) ? END_BACK : END_FORWARD;
 
-/* As follow_outcome(). The host is checked once more when nobody else can add it. */
-static int follow_removal(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *plan = NULL;
-        int r = is_removed(w, h, reterr), removed;
-
-        if (r <= 0)
-                return r;
-        r = work_portable_plan(w, &plan, reterr);
-        if (r >= 0)
-                r = host_lock(h->client, w->job, work_this_host(w)->address,
-                              json_pack("{sO sb}", "plan", plan, "reopen", 1), CALL_TIMEOUT, reterr);
-        if (r >= 0)
-                r = is_removed(w, h, reterr);
-        removed = r;
-        if (r > 0)
-                r = remove_stop_host(w, h, reterr);
-        if (r >= 0)
-                r = host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr);
-        return r < 0 ? r : removed;
-}
-
-/* 1: it has the job's end now. 0: nothing of the job is there, as it was installed anew. */
-static int follow_outcome(Work *w, Host *h, bool back, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
-        int r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, reterr);
-
+        r = lost_host_read_list(w, &list, reterr);
         if (r < 0)
                 return r;
-        if (host_leaves(h))
-                return follow_removal(w, h, reterr);
-        if (!streq(json_get_string(json_object_get(records, "lock"), "job"), w->job))
-                return 0;
-        r = back ? host_undo(h->client, w->job, w->config->step_timeout_usec, reterr)
-                 : finish_host(w, h, /* check= */ false, reterr);
-        if (r >= 0)
-                r = host_unlock(h->client, w->job, back ? "rolled-back" : "succeeded", CALL_TIMEOUT, reterr);
-        return r < 0 ? r : 1;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                _cleanup_free_ char *why = NULL;
+                Converged what;
+
+                if (!lost_host_is_listed(w, list, h))
+                        continue;
+
+                if (!wanted || wanted(w, h)) {
+                        r = host_converge(w, h, end, &what, &why);
+                        host_client_disconnect(h->client);
+                        if (r >= 0) {
+                                report_return(w, h, what, state);
+                                continue;
+                        }
+                        *ret_failed = true;
+                        if (!host_is_unreachable(r) && r != -EBUSY)
+                                work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, r));
+                }
+                if (json_array_append_new(still, json_string(h->address)) < 0)
+                        return -ENOMEM;
+        }
+
+        r = json_equal(list, still) ? 0 : lost_host_write_list(w, still, reterr);
+        return r < 0 ? r : (int) json_array_size(still);
 }
 
 int lost_host_follow(Work *w, char **reterr) {
-        _cleanup_json_ json_t *list = NULL, *still = json_array(), *records = NULL;
-        int r = still ? txn_log_read(w->dir, &records, NULL, reterr) : -ENOMEM;
-        TxnState state = txn_state_of(records);
-        bool back = state == TXN_ROLLED_BACK || !txn_was_committed(records);
+        bool failed;
+        int r;
 
-        if (r >= 0)
-                r = lost_host_read_list(w, &list, reterr);
-        FOREACH_HOST (h, w, HOSTS_ALL) {
-                _cleanup_free_ char *why = NULL;
-                int k;
-
-                if (r < 0 || !lost_host_is_listed(w, list, h))
-                        continue;
-                k = follow_outcome(w, h, back, &why);
-                if (k > 0)
-                        work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h,
-                                   "%s is back, and was brought to the end that job %s had elsewhere: %s", h->address,
-                                   w->job, txn_state_to_string(state));
-                else if (k < 0 && !host_is_unreachable(k))
-                        work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, k));
-                if (k < 0 && json_array_append_new(still, json_string(h->address)) < 0)
-                        r = -ENOMEM;
-        }
-        return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
+        r = follow_listed(w, NULL, &failed, reterr);
+        return r < 0 ? r : 0;
 }
+
+/* ---- watching ---- */
+
+static bool accepts_ssh(Work *w, const Host *h) {
+        const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM };
+        const struct timeval patience = { .tv_sec = 1 };
+        _cleanup_close_ int fd = -EBADF;
+        struct addrinfo *found;
+        char port[16];
+        bool accepts;
+
+        (void) snprintf(port, sizeof(port), "%u", w->config->ssh_port);
+        if (getaddrinfo(h->address, port, &hints, &found) != 0)
+                return false;
+
+        fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        accepts = fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) >= 0 &&
+                  connect(fd, found->ai_addr, found->ai_addrlen) >= 0;
+        freeaddrinfo(found);
+        return accepts;
+}
+
+int lost_host_watch(Work *w, char **reterr) {
+        uint64_t deadline = now_boot() + WATCH_TIMEOUT, blind_at = now_boot() + WATCH_BLIND, pause = WATCH_RETRY;
+
+        while (now_boot() < deadline) {
+                bool blind = now_boot() >= blind_at, failed = false;
+                int r;
+
+                /* The root client's password may change, and an idle connection would delay a stop of etcd. */
+                r = work_open_etcd(w, reterr);
+                if (r < 0)
+                        return r;
+                r = follow_listed(w, blind ? NULL : accepts_ssh, &failed, reterr);
+                if (r <= 0)
+                        return r;
+                etcd_client_disconnect(w->etcd);
+
+                if (blind)
+                        blind_at = now_boot() + WATCH_BLIND;
+                failed = failed && !blind;
+                r = work_sleep(w, failed ? pause : WATCH_INTERVAL);
+                if (r < 0)
+                        return 0; /* the unit is stopped; the timer or the next boot starts it again */
+
+                if (!failed)
+                        pause = WATCH_RETRY;
+                else if (pause < WATCH_BLIND / 4)
+                        pause *= 2;
+        }
+        return 0;
+}
+
+/* ---- before the job ends ---- */
 
 /* Returns whether the host takes part from here on. A lost one is asked only once its etcd is healthy: no long wait. */
 static bool finish_if_back(Work *w, Host *h) {
-        _cleanup_json_ json_t *records = NULL;
+        int r;
 
         if (host_leaves(h) ||
             (host_is_lost(h) && (!h->client_url || cluster_caught_up(w, h, VOTER_LAG_MAX, NULL, NULL, NULL) <= 0)))
                 return !host_is_lost(h);
-        if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
+
+        r = host_converge_forward(w, h, NULL);
+        if (r < 0)
                 return false;
-        if (!streq(json_get_string(json_object_get(records, "lock"), "job"), w->job))
+        if (r == 0)
                 return !host_is_lost(h);
-        /* The snapshot too: where "unlock" is tried again, the transaction has taken its snapshots already. */
-        return finish_host(w, h, /* check= */ false, NULL) >= 0 && snapshot_host(w, h, NULL) >= 0;
+
+        /* Where "unlock" is tried again, the transaction has taken its snapshots already. */
+        return snapshot_host(w, h, NULL) >= 0;
 }
 
 int lost_host_catch_up(Work *w, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array();
-        int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
+        int r;
+
+        r = lost_host_read_list(w, &list, reterr);
+        if (r < 0)
+                return r;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (r < 0 || !lost_host_is_listed(w, list, h))
+                if (!lost_host_is_listed(w, list, h))
                         continue;
                 host_set_lost(h, !finish_if_back(w, h));
                 if (host_is_lost(h) && json_array_append_new(still, json_string(h->address)) < 0)
-                        r = -ENOMEM;
+                        return -ENOMEM;
         }
-        return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
+        return json_equal(list, still) ? 0 : lost_host_write_list(w, still, reterr);
 }

@@ -7,7 +7,7 @@
 #include "takeover-follow.h"
 
 #include "basic/error.h"
-#include "jobs/steps/finish.h"
+#include "converge.h"
 #include "jobs/core/hosts.h"
 #include "jobs/install/install.h"
 #include "jobs/steps/steps.h"
@@ -94,47 +94,49 @@ static bool is_of_later_job(Work *w, const Host *h) {
 }
 
 /* etcd knows nothing of job ownership: this host's last request may have arrived after the other host's check. */
-static int undo_here(Work *w, Host *own, char **reterr) {
-        int r = 0;
+static int remove_late_nodes(Work *w, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_NEW) {
+                int r;
 
-        FOREACH_HOST (h, w, HOSTS_NEW)
-                if (r >= 0 && txn_was_begun(w->transaction, step_that_adds(w, h->joins)) && !is_of_later_job(w, h))
-                        r = undo_remove_node(w, h, /* insist= */ false, reterr);
-        return r < 0 ? r : host_undo(own->client, w->job, w->config->step_timeout_usec, reterr);
+                if (!txn_was_begun(w->transaction, step_that_adds(w, h->joins)) || is_of_later_job(w, h))
+                        continue;
+                r = undo_remove_node(w, h, /* insist= */ false, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
 }
 
-/* What all hosts get once the nodes vote, unless this one had it, and was unlocked, before the job was taken over. */
-static int finish_here(Work *w, Host *own, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
-        int r = host_recall(own->client, w->job, CALL_TIMEOUT, &records, reterr);
-
-        return r < 0 || !coordinator_of(w, records) ? r : finish_host(w, own, /* check= */ false, reterr);
-}
-
-/* This host on the side of the others, and the job's end. */
+/* Brings this host to the side of the others, and ends the job. */
 static int end_here(Work *w, const Takeover *t, char **reterr) {
         _cleanup_free_ char *text = format("%s took the job over and ended it: %s", t->by, t->outcome);
         bool succeeded = streq(t->outcome, "succeeded");
-        Host *own = work_this_host(w);
+        Converged converged;
         int r;
 
         if (!text)
                 return -ENOMEM;
         FOREACH_HOST (h, w, HOSTS_NEW)
                 host_set_promoted(h, succeeded);
-        r = succeeded ? finish_here(w, own, reterr) : undo_here(w, own, reterr);
-        if (r >= 0)
-                r = host_unlock(own->client, w->job, t->outcome, CALL_TIMEOUT, reterr);
+
+        r = succeeded ? 0 : remove_late_nodes(w, reterr);
         if (r < 0)
                 return r;
+        r = host_converge(w, work_this_host(w), succeeded ? END_FORWARD : END_BACK, &converged, reterr);
+        if (r < 0)
+                return r;
+
         work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
                    "Host %s took job %s over and ended it as %s; this host's own files are on the same side now.",
                    t->by, w->job, t->outcome);
         r = txn_remember(w->transaction, JOB_TAKEOVER_NOTE, json_pack("{ss ss}", "by", t->by, "outcome", t->outcome),
                          reterr);
-        return r < 0       ? r
-               : succeeded ? install_end_elsewhere(w, text, reterr)
-                           : txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+        if (r < 0)
+                return r;
+
+        if (succeeded)
+                return install_end_elsewhere(w, text, reterr);
+        return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
 }
 
 static int follow_once(Work *w, char **reterr) {

@@ -7,6 +7,7 @@
 
 #include "basic/error.h"
 #include "basic/failpoint.h"
+#include "converge.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/quorum.h"
 #include "jobs/core/hosts.h"
@@ -75,6 +76,7 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
                 ret->back = ret->back || streq(json_get_string(answer, "outcome"), "rolled-back");
                 ret->succeeded = ret->succeeded || streq(json_get_string(answer, "outcome"), "succeeded");
                 released = released || (h->hold == HOLD_NONE && streq(json_get_string(answer, "outcome"), "succeeded"));
+                w->roster.decided = w->roster.decided || json_is_true(json_object_get(answer, "decided"));
                 ret->reverted = ret->reverted || json_is_true(json_object_get(answer, "revert"));
                 if (!any)
                         FAILPOINT("takeover", "fence", "first");
@@ -87,6 +89,37 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
         return 0;
 }
 
+static size_t count_lost_members(const Work *w) {
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                n += host_is_member(h) && host_is_lost(h);
+        return n;
+}
+
+/* A restore starts members once a majority has its decision, so a minority that lacks it proves nothing. */
+static int check_decision_is_known(const Work *w, const Taken *taken, size_t unread, char **reterr) {
+        if (!plan_of(w->request->kind)->decides_without_etcd || w->roster.decided || taken->back ||
+            unread <= work_members(w) / 2)
+                return 0;
+
+        return fail(reterr, -EHOSTUNREACH,
+                    "the members that do not answer are a majority, and may run on the restored data. Bring one of "
+                    "them back, or end this job with another restore");
+}
+
+/* The job had succeeded, perhaps without a member that is back by now. */
+static int release_after_success(Work *w, char **reterr) {
+        if (plan_of(w->request->kind)->finish_host)
+                FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                        int r = host_converge_forward(w, h, reterr);
+
+                        if (r < 0)
+                                return r;
+                }
+        return release_hosts(w, reterr);
+}
+
 /* 1: it has ended. */
 static int take_over_once(Work *w, char **reterr) {
         _cleanup_free_ char *why = format("its host %s is unreachable, and %s took it over", w->taken_over_from,
@@ -94,6 +127,7 @@ static int take_over_once(Work *w, char **reterr) {
         Host *former = former_host(w);
         int r = why ? 0 : -ENOMEM;
         Taken taken = {};
+        size_t unread;
 
         FAILPOINT("takeover", "fence", "before-intent");
         /* Once it is fenced it may come back: it waits for the outcome. */
@@ -106,11 +140,14 @@ static int take_over_once(Work *w, char **reterr) {
                 return r;
         FAILPOINT("takeover", "fence", "after-intent");
         former->reach = REACH_LOST;
+        unread = count_lost_members(w);
         r = take_locks(w, &taken, reterr);
         if (r >= 0 && taken.succeeded && !taken.reverted) {
-                r = release_hosts(w, reterr);
+                r = release_after_success(w, reterr);
                 return r < 0 ? r : 1;
         }
+        if (r >= 0)
+                r = check_decision_is_known(w, &taken, unread, reterr);
         w->revert = taken.reverted ? REVERT_GOES : REVERT_NONE;
         if (r >= 0)
                 r = distribute_plan(w, reterr); /* for the next one, should this host be lost too */

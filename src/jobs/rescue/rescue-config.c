@@ -5,6 +5,7 @@
 
 #include "basic/error.h"
 #include "jobs/core/hosts.h"
+#include "jobs/restore/restore.h"
 #include "jobs/steps/nodes.h"
 #include "jobs/steps/steps.h"
 #include "rescue.h"
@@ -29,8 +30,16 @@ static int rescue_config_apply(void *world, char **reterr) {
         r = nodes_add_survivor(w, own, request);
         if (r < 0)
                 return r;
-        return host_change(own->client, HOST_METHOD(Configure), w->job, step_rescue_config.name, TAKE_PTR(request),
-                           CALL_TIMEOUT, reterr);
+        r = restore_add_passwords(w, request);
+        if (r < 0)
+                return r;
+        r = host_change(own->client, HOST_METHOD(Configure), w->job, step_rescue_config.name, TAKE_PTR(request),
+                        CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        /* A token of the old cluster gets no answer from a restored one, which may have another password too. */
+        return work_open_etcd(w, reterr);
 }
 
 static int rescue_config_prove(void *world, char **reterr) {

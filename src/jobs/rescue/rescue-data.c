@@ -1,41 +1,56 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The data directory is moved aside as it is and stays there, whatever comes; etcd goes on with a copy, or with a
- * snapshot that is restored in its place. */
+/* The present data is moved aside as it is and stays there, whatever comes; etcd goes on with a copy, or with a backup
+ * that is restored in its place. */
 
 #include "basic/error.h"
 #include "jobs/core/hosts.h"
+#include "jobs/restore/restore.h"
 #include "jobs/steps/steps.h"
 #include "rescue.h"
 
 #define FILL_TIMEOUT (3600 * USEC_PER_SEC)
 
-/* With a snapshot, or with a copy of what was moved aside. */
-static int fill(Work *w, Host *own, char **reterr) {
-        _cleanup_(rescue_snapshot_done) RescueSnapshot s = {};
-        int r = 0;
+static int use_copy(Work *w, Host *own, char **reterr) {
+        int r;
 
-        if (w->request->rescue.snapshot)
-                r = rescue_snapshot_find(w, &s, reterr);
-        if (r >= 0 && w->request->rescue.snapshot)
-                r = rescue_snapshot_take_in(w, &s, reterr);
+        r = host_change(own->client, HOST_METHOD(PrepareDataDirectory), w->job, step_rescue_data.name,
+                        json_pack("{sb}", "move_aside", 1), CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
-        if (w->request->rescue.snapshot)
-                work_progress(w, "restoring %s", s.path);
-        else
-                work_progress(w, "copying the data directory");
-        return host_change(own->client, HOST_METHOD(FillDataDirectory), w->job, step_rescue_data.name,
-                           json_pack("{ss*}", "snapshot", s.job), FILL_TIMEOUT, reterr);
+
+        work_progress(w, "copying the data directory");
+        return host_change(own->client, HOST_METHOD(FillDataDirectory), w->job, step_rescue_data.name, json_object(),
+                           FILL_TIMEOUT, reterr);
+}
+
+static int use_backup(Work *w, Host *own, char **reterr) {
+        _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
+        int r;
+
+        if (!cluster)
+                return -ENOMEM;
+
+        work_progress(w, "restoring %s", w->backup->path);
+        r = restore_stage_host(w, own, cluster, reterr);
+        if (r < 0)
+                return r;
+        return restore_act(w, own, step_rescue_data.name, "swap", reterr);
 }
 
 static int rescue_data_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
-        int r = host_change(own->client, HOST_METHOD(PrepareDataDirectory), w->job, step_rescue_data.name,
-                            json_pack("{sb}", "move_aside", 1), CALL_TIMEOUT, reterr);
+        int r;
 
-        return r < 0 ? r : fill(w, own, reterr);
+        if (w->request->rescue.snapshot)
+                r = use_backup(w, own, reterr);
+        else
+                r = use_copy(w, own, reterr);
+        if (r < 0 || !w->request->rescue.job)
+                return r;
+
+        return restore_act(w, own, step_rescue_data.name, "unblock", reterr); /* the stuck job may be a restore */
 }
 
 const Step step_rescue_data = {

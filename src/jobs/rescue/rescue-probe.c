@@ -5,8 +5,9 @@
 
 #include "basic/error.h"
 #include "disk/lock-file.h"
-#include "disk/restore-program.h"
 #include "jobs/checks/judge.h"
+#include "jobs/recover/left-out.h"
+#include "jobs/restore/restore.h"
 #include "jobs/steps/steps.h"
 #include "jobs/view/gather.h"
 #include "rescue.h"
@@ -14,8 +15,6 @@
 static void rescue_view_done(RescueView *v) {
         view_done(&v->view);
         host_facts_done(&v->facts);
-        rescue_snapshot_done(&v->newest);
-        rescue_snapshot_done(&v->chosen);
 }
 
 /* The member is added without its ID, since this host itself answers at each URL that it advertises. Where its peer URL
@@ -91,58 +90,46 @@ static int examine_cluster(Work *w, RescueView *v, char **reterr) {
         return 0;
 }
 
-static int find_snapshots(Work *w, RescueView *v, char **reterr) {
+static int open_chosen_backup(Work *w, RescueView *v, char **reterr) {
         int r;
 
-        if (w->request->rescue.snapshot) {
-                _cleanup_free_ char *program = NULL;
-
-                r = rescue_snapshot_find(w, &v->chosen, reterr);
-                if (r < 0)
-                        return r;
-                r = rescue_snapshot_verify(&v->chosen, reterr);
-                if (r < 0)
-                        return r;
-                r = restore_program_find(NULL, &program, reterr);
-                if (r < 0)
-                        return r;
-                v->view.job.backup_bytes = v->chosen.bytes;
-        }
-
-        r = rescue_snapshot_newest(NULL, &v->newest, NULL);
-        v->has_newest = r > 0 && rescue_snapshot_verify(&v->newest, NULL) >= 0;
-        return r == -ENOMEM ? r : 0;
-}
-
-/* ---- notes for later steps ---- */
-
-static int add_lost_address(json_t *lost, const Host *own, const char *address) {
-        if (!address || streq(address, own->address) || json_has_string(lost, address))
+        if (!w->request->rescue.snapshot)
                 return 0;
-        return json_array_append_new(lost, json_string(address)) < 0 ? -ENOMEM : 0;
+
+        r = proof_open_backup(w, w->request->rescue.snapshot, reterr);
+        if (r < 0)
+                return r;
+
+        v->view.job.backup_bytes = w->backup->bytes;
+        return 0;
 }
 
-/* Records the members that will be lost, and the other hosts locked by the stuck job. */
-static int remember_lost(Work *w, const RescueView *v, char **reterr) {
-        _cleanup_json_ json_t *lost = json_array(),
-                              *plan = v->facts.lock.job ? host_plan_read(v->facts.lock.job) : NULL;
+/* ---- for later steps ---- */
+
+/* Adds the members that will be lost to the roster, and the other hosts that the stuck job has locked. */
+static int leave_others_out(Work *w, const RescueView *v) {
+        _cleanup_json_ json_t *plan = v->facts.lock.job ? host_plan_read(v->facts.lock.job) : NULL;
         json_t *host;
         size_t i;
         int r;
 
         FOREACH_VIEW_MEMBER (m, &v->view) {
-                if (streq(m->peer_url, v->own->peer_url))
+                if (!member_address(m) || address_check(m->address) < 0)
                         continue;
-                r = add_lost_address(lost, v->own, member_label(m));
+                r = left_out_add(w, m->address, m->peer_url, /* member_id= */ m->id);
                 if (r < 0)
                         return r;
         }
         json_array_foreach (json_object_get(json_object_get(plan, "plan"), "hosts"), i, host) {
-                r = add_lost_address(lost, v->own, json_get_string(host, "address"));
+                const char *address = json_get_string(host, "address");
+
+                if (!address || address_check(address) < 0)
+                        continue;
+                r = left_out_add(w, address, json_get_string(host, "peer_url"), /* member_id= */ 0);
                 if (r < 0)
                         return r;
         }
-        return txn_remember(w->transaction, "lost", json_incref(lost), reterr);
+        return 0;
 }
 
 /* rescue-start asks the voters once more. */
@@ -168,7 +155,7 @@ static int save_rescue_plan(Work *w, const RescueView *v, char **reterr) {
                 return -ENOMEM;
         w->roster.etcd_cluster_id = 0; /* a backup becomes another cluster */
 
-        r = remember_lost(w, v, reterr);
+        r = leave_others_out(w, v);
         if (r < 0)
                 return r;
         r = remember_voters(w, v, reterr);
@@ -176,11 +163,6 @@ static int save_rescue_plan(Work *w, const RescueView *v, char **reterr) {
                 return r;
         if (v->facts.lock.job) {
                 r = txn_remember(w->transaction, "lock", json_pack("{ss}", "job", v->facts.lock.job), reterr);
-                if (r < 0)
-                        return r;
-        }
-        if (v->chosen.path) {
-                r = rescue_snapshot_remember(w, &v->chosen, reterr);
                 if (r < 0)
                         return r;
         }
@@ -202,10 +184,14 @@ static int rescue_probe_apply(void *world, char **reterr) {
         r = examine_cluster(w, &v, reterr);
         if (r < 0)
                 return r;
-        r = find_snapshots(w, &v, reterr);
+        r = open_chosen_backup(w, &v, reterr);
         if (r < 0)
                 return r;
         r = judge(w, &v.view, MOMENT_RESCUE, reterr);
+        if (r < 0)
+                return r;
+
+        r = w->backup ? restore_prepare(w, &v.view, &v.facts, reterr) : 0;
         if (r < 0)
                 return r;
 

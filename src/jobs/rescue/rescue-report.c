@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a rescue says to people: the plan before, and what to do with the lost members after. */
+/* What a rescue says to people: its plan. */
 
 #include <inttypes.h>
 #include <stdarg.h>
-#include <time.h>
 
+#include "disk/backup/backup-store.h"
+#include "jobs/backup/proof.h"
 #include "rescue.h"
 
 static void line(Work *w, const char *fmt, ...) _printf_(2, 3);
@@ -20,15 +21,6 @@ static void line(Work *w, const char *fmt, ...) {
         work_event(w, EVENT_RESCUE_PLAN, LOG_NOTICE, NULL, "%s", text ?: fmt);
 }
 
-static const char *when(uint64_t usec, char ret[static 64]) {
-        time_t seconds = (time_t) (usec / USEC_PER_SEC);
-        struct tm tm;
-
-        if (!localtime_r(&seconds, &tm) || strftime(ret, 64, "%F %T %Z", &tm) == 0)
-                return "an unknown time";
-        return ret;
-}
-
 static const char *describe_sign(const ViewMember *m) {
         if (m->silent || !m->endpoint)
                 return "does not answer";
@@ -41,6 +33,7 @@ static const char *describe_sign(const ViewMember *m) {
 
 static void report_found(Work *w, const RescueView *v) {
         const HostFacts *f = &v->facts;
+        StoredBackup newest;
         char text[64];
 
         line(w, "Found: this member is %s (%s), its data directory %s has %" PRIu64 " MiB, %s is %s.", v->own->name,
@@ -57,24 +50,27 @@ static void report_found(Work *w, const RescueView *v) {
         }
         line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", view_voters_alive(&v->view),
              view_voters(&v->view), view_voters(&v->view) / 2 + 1);
-        if (v->has_newest)
-                line(w,
-                     "Found: the newest snapshot that a job of this host saved is that of job %s, of %s, %" PRIu64
-                     " KiB, SHA-256 verified.",
-                     v->newest.job, when(v->newest.usec, text), v->newest.bytes >> 10);
+
+        backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
+        if (newest.usec > 0)
+                line(w, "Found: the newest backup on this host is that of job %s, of %s.", newest.job,
+                     backup_time(newest.usec, text));
         else
-                line(w, "Found: no job of this host has a snapshot that is whole.");
+                line(w, "Found: this host has no backup.");
 }
 
 static void report_work(Work *w, const RescueView *v) {
         const char *path = v->facts.data_directory.path ?: "the data directory";
 
-        line(w, "It would stop %s and keep %s as %s.dhetcd-%s.rescue-data.", DH_ETCD_UNIT, path, path, w->job);
-        if (v->chosen.path)
+        line(w,
+             "It would stop %s, and keep the present data of %s in a folder whose name ends with "
+             ".dhetcd-JOB.rescue-data.",
+             DH_ETCD_UNIT, path);
+        if (w->backup)
                 line(w,
                      "It would restore %s to a new data directory, and start etcd on it as a cluster of this member "
                      "alone.",
-                     v->chosen.path);
+                     w->backup->path);
         else
                 line(w,
                      "It would start etcd on a copy of it with force-new-cluster, as a cluster of this member alone, "
@@ -82,16 +78,11 @@ static void report_work(Work *w, const RescueView *v) {
 }
 
 static void report_loss(Work *w, const RescueView *v) {
-        char text[64];
-
         /* force-new-cluster drops the log entries above the commit index on disk, which lags the acknowledgements. */
-        if (v->chosen.path)
-                line(w, "Lost: everything that was written after %s, passwords of etcd's users included.",
-                     when(v->chosen.usec, text));
-        else if (view_voters(&v->view) <= 2)
+        if (!w->backup && view_voters(&v->view) <= 2)
                 line(w, "Lost: possibly the last writes before the quorum was lost, even acknowledged ones: etcd drops "
                         "those that this member had not yet recorded as committed.");
-        else
+        else if (!w->backup)
                 line(w, "Lost: the last writes that a majority without this member acknowledged, and those that this "
                         "member had not yet recorded as committed. If several members survive, rescue the one with "
                         "the highest INDEX in: dhetcd cluster");
@@ -102,7 +93,7 @@ static void report_loss(Work *w, const RescueView *v) {
                              "Lost: member %s, whatever it has. Be sure that it is off, and try to bring it back "
                              "first: members that only this host cannot see would go on as another cluster.",
                              member_label(m));
-        if (!v->chosen.path)
+        if (!w->backup)
                 line(w, "Note: etcd before 3.5.22 keeps a record of the lost voters, which reappear as members on etcd "
                         "3.6. Update to 3.5.26 or later before you go to 3.6.");
 }
@@ -117,19 +108,4 @@ char *rescue_command(const Work *w) {
         return format("dhetcd rescue --yes-i-lose-quorum%s%s%s%s",
                       w->request->rescue.snapshot ? " --from-snapshot=" : "", w->request->rescue.snapshot ?: "",
                       w->request->rescue.job ? " " : "", w->request->rescue.job ?: "");
-}
-
-void rescue_report_next(Work *w) {
-        _cleanup_free_ char *unlock = NULL;
-        json_t *lost;
-        size_t i;
-
-        if (w->request->rescue.job)
-                unlock = format("; busctl call %s %s %s Unlock s %s", DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST,
-                                w->request->rescue.job);
-        json_array_foreach (txn_recall(w->transaction, "lost"), i, lost)
-                work_event(w, EVENT_RESCUE_NEXT, LOG_WARNING, NULL,
-                           "%s must not come back with its old data. As soon as it runs again, there: systemctl "
-                           "disable --now %s%s; then here: dhetcd add --move-data-aside %s",
-                           json_string_value(lost), DH_ETCD_UNIT, unlock ?: "", json_string_value(lost));
 }

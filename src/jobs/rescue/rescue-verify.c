@@ -2,9 +2,31 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
+#include "jobs/recover/left-out.h"
+#include "jobs/restore/restore.h"
 #include "jobs/steps/steps.h"
 #include "jobs/steps/verify.h"
 #include "rescue.h"
+
+/* The worker that later stops the members that were left out asks this member by its ID. */
+static int record_cluster(Work *w, Host *own, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        int r;
+
+        r = etcd_status(w->etcd, own->client_url, ETCD_TIMEOUT, &status, reterr);
+        if (r < 0)
+                return r;
+        r = restore_adopt_cluster(w, &status, reterr);
+        if (r < 0)
+                return r;
+        r = restore_act(w, own, step_rescue_verify.name, "finish", reterr);
+        if (r < 0)
+                return r;
+        r = work_save_plan(w, reterr);
+        if (r < 0)
+                return r;
+        return left_out_record(w, reterr);
+}
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */
 static int rescue_verify_apply(void *world, char **reterr) {
@@ -14,10 +36,15 @@ static int rescue_verify_apply(void *world, char **reterr) {
         int r;
 
         r = host_manage_unit(own->client, w->job, step_rescue_verify.name, "start", timeout, reterr);
-        if (r >= 0)
-                r = rescue_wait_alone(w, timeout, reterr);
-        if (r >= 0)
-                r = cluster_prove_write(w, own, reterr);
+        if (r < 0)
+                return r;
+        r = rescue_wait_alone(w, timeout, reterr);
+        if (r < 0)
+                return r;
+        r = cluster_prove_write(w, own, reterr);
+        if (r < 0)
+                return r;
+        r = record_cluster(w, own, reterr);
         if (r < 0)
                 return r;
 
@@ -26,7 +53,7 @@ static int rescue_verify_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        rescue_report_next(w);
+        left_out_report(w);
         return 0;
 }
 

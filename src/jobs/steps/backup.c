@@ -7,6 +7,9 @@
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
+#include "disk/backup/backup-file.h"
+#include "disk/backup/backup-store.h"
+#include "jobs/backup/configuration.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/steps/steps.h"
 #include "jobs/view/gather.h"
@@ -40,10 +43,6 @@ static int on_progress(uint64_t done, uint64_t remaining, void *userdata) {
         return 0;
 }
 
-static char *backup_path(const Work *w) {
-        return format("%s/etcd.snapshot", w->dir);
-}
-
 /* Chooses a working voter whose data is not known to differ: one that is up to date before one that lags, and a
  * follower before the leader, which has the most to do. */
 static int find_source(Work *w, Host **ret, char **reterr) {
@@ -74,39 +73,111 @@ static int find_source(Work *w, Host **ret, char **reterr) {
         return 0;
 }
 
-static int save_backup(Work *w, void *userdata, char **reterr) {
-        const char *path = userdata;
-        _cleanup_(etcd_status_done) EtcdStatus before = {};
-        Pace pace = { w, now_boot(), now_boot() };
+typedef struct Saving {
+        char *folder, *path;
         EtcdSnapshot snapshot;
-        Host *source = NULL;
+        EtcdStatus before; /* the snapshot does not say its revision: it has what was applied then, or more */
+        Host *source;
+} Saving;
+
+static void saving_done(Saving *s) {
+        free(s->folder);
+        free(s->path);
+        etcd_status_done(&s->before);
+}
+
+static int save_data(Work *w, void *userdata, char **reterr) {
+        Pace pace = { w, now_boot(), now_boot() };
+        Saving *s = userdata;
         int r;
 
-        r = find_source(w, &source, reterr);
-        if (r >= 0) /* the snapshot itself does not say its revision: it has what is applied now, or more */
-                r = etcd_status(w->etcd, source->client_url, ETCD_TIMEOUT, &before, reterr);
-        if (r >= 0)
-                r = etcd_snapshot(w->etcd, source->client_url, path, w->config->step_timeout_usec, on_progress, &pace,
-                                  &snapshot, reterr);
+        r = find_source(w, &s->source, reterr);
+        if (r < 0)
+                return r;
+        etcd_status_done(&s->before);
+        r = etcd_status(w->etcd, s->source->client_url, ETCD_TIMEOUT, &s->before, reterr);
+        if (r < 0)
+                return r;
+        r = etcd_snapshot(w->etcd, s->source->client_url, s->path, w->config->step_timeout_usec, on_progress, &pace,
+                          &s->snapshot, reterr);
         if (r < 0)
                 return r;
 
-        w->copy_rate = snapshot.bytes * USEC_PER_SEC / (now_boot() - pace.begun + 1) + 1;
-        work_progress_of(w, source, &(Progress){},
-                         "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
-                         snapshot.bytes >> 10, source->address, path, before.revision, snapshot.sha256);
-        return txn_remember(w->transaction, "backup",
-                            json_pack("{ss sI sI ss sI}", "path", path, "bytes", (json_int_t) snapshot.bytes,
-                                      "revision", (json_int_t) before.revision, "sha256", snapshot.sha256, "usec",
-                                      (json_int_t) now_real()),
-                            reterr);
+        w->copy_rate = s->snapshot.bytes * USEC_PER_SEC / (now_boot() - pace.begun + 1) + 1;
+        return 0;
+}
+
+static int choose_folder(const Work *w, Saving *s, char **reterr) {
+        int r = 0;
+
+        if (w->config->backup_directory)
+                r = backup_store_make_folder(DHETCD_STATE_DIR, w->config->backup_directory, w->job, &s->folder, reterr);
+        else
+                s->folder = strdup(w->dir);
+        if (r < 0)
+                return r;
+
+        s->path = s->folder ? format("%s/" BACKUP_SNAPSHOT, s->folder) : NULL;
+        return s->path ? 0 : -ENOMEM;
+}
+
+/* A backup on another file system is found by a link in its job's folder. */
+static int link_from_job(const Work *w, const Saving *s, char **reterr) {
+        _cleanup_free_ char *link = format("%s/" BACKUP_SNAPSHOT, w->dir);
+        int r;
+
+        if (!link)
+                return -ENOMEM;
+        if (streq(link, s->path))
+                return 0;
+
+        r = symlink(s->path, link) < 0 && errno != EEXIST ? -errno : fsync_parent(link);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be made: %s", link, strerror(-r));
+        return 0;
+}
+
+/* etcd's data is worth keeping by itself, so a backup without the configuration fails no job. */
+static int save_configuration(Work *w, const Saving *s) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = configuration_save(w, s->folder, &s->snapshot, s->before.cluster_id, &why);
+        if (r == -ECANCELED || r == -ENOMEM)
+                return r;
+        if (r < 0)
+                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
+                           "The backup has etcd's data only, without configuration and passwords: %s",
+                           error_text(why, r));
+        return 0;
 }
 
 static int backup_apply(void *world, char **reterr) {
+        _cleanup_(saving_done) Saving s = {};
         Work *w = world;
-        _cleanup_free_ char *path = backup_path(w);
+        int r;
 
-        return path ? cluster_persist(w, save_backup, path, reterr) : -ENOMEM;
+        r = choose_folder(w, &s, reterr);
+        if (r < 0)
+                return r;
+        r = cluster_persist(w, save_data, &s, reterr);
+        if (r < 0)
+                return r;
+        r = link_from_job(w, &s, reterr);
+        if (r < 0)
+                return r;
+
+        work_progress_of(w, s.source, &(Progress){},
+                         "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
+                         s.snapshot.bytes >> 10, s.source->address, s.path, s.before.revision, s.snapshot.sha256);
+        r = txn_remember(w->transaction, "backup",
+                         json_pack("{ss sI sI ss sI}", "path", s.path, "bytes", (json_int_t) s.snapshot.bytes,
+                                   "revision", (json_int_t) s.before.revision, "sha256", s.snapshot.sha256, "usec",
+                                   (json_int_t) now_real()),
+                         reterr);
+        if (r < 0)
+                return r;
+        return save_configuration(w, &s);
 }
 
 static void backup_foresee(void *world, StepForecast *f) {

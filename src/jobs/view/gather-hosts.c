@@ -6,6 +6,7 @@
 
 #include "basic/error.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "jobs/cluster/quorum.h"
 #include "jobs/core/hosts.h"
 
 #define EXAMINED_HOSTS_MAX 32U
@@ -179,8 +180,30 @@ static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, cha
         return add_own_host(w, own, reterr);
 }
 
-/* The roster grows by the hosts whose jobs hold the locks that are found. */
+/* A member that a rescue or a restore has left out matters only while its etcd runs. */
+static int add_left_out_hosts(Work *w, const ViewHost *h, char ***tried) {
+        for (size_t i = 0; w->etcd && i < json_array_size(h->facts.origin.left_out) && i < EXAMINED_HOSTS_MAX; i++) {
+                const char *address = json_string_value(json_array_get(h->facts.origin.left_out, i));
+                _cleanup_free_ char *peer_url = NULL;
+                int r;
+
+                if (!address || address_check(address) < 0 || work_find_host(w, address) ||
+                    strv_contains(*tried, address))
+                        continue;
+                peer_url = address_url(address, DH_ETCD_PEER_PORT);
+                if (!peer_url || strv_append(tried, address) < 0)
+                        return -ENOMEM;
+
+                r = quorum_peer_answers(w, peer_url) ? add_examined_host(w, address) : 0;
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* The roster grows by the hosts whose jobs hold the locks that are found, and by members that were left out. */
 static int examine_hosts(Work *w, View *v) {
+        _cleanup_strv_ char **tried = NULL;
         size_t asked;
 
         do {
@@ -193,6 +216,9 @@ static int examine_hosts(Work *w, View *v) {
 
                 FOREACH_VIEW_HOST (h, v) {
                         r = add_examined_host(w, h->facts.lock.coordinator);
+                        if (r < 0)
+                                return r;
+                        r = add_left_out_hosts(w, h, &tried);
                         if (r < 0)
                                 return r;
                 }

@@ -64,6 +64,15 @@ const HostFacts *view_facts(const View *v, const char *address) {
         return h && json_is_object(h->facts.answer) ? &h->facts : NULL;
 }
 
+const ViewHost *view_newest_backup(const View *v) {
+        const ViewHost *newest = NULL;
+
+        FOREACH_VIEW_HOST (h, v)
+                if (h->facts.backup.usec > (newest ? newest->facts.backup.usec : 0))
+                        newest = h;
+        return newest;
+}
+
 ViewMember *view_member_at(const View *v, const char *address) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (address && streq(member_address(m), address))

@@ -208,6 +208,8 @@ static inline const char *member_address(const ViewMember *m) {
 /* Returns the address of a member, or else whatever names it. */
 const char *member_label(const ViewMember *m);
 
+const ViewHost *view_newest_backup(const View *v); /* the examined host that has it; NULL: none has one */
+
 size_t view_voters(const View *v);
 size_t view_voters_alive(const View *v);
 bool view_majority_is_alive(const View *v);

@@ -437,7 +437,7 @@ class RescueBesideLearner(RescueCase):
         cluster = json.loads(self.dhetcd("--json=short", "cluster").stdout)
         self.assertTrue(cluster["lost"], cluster)
         self.assertEqual([m["health"] for m in cluster["members"] if m["address"] == address(1)], ["no leader"])
-        found = json.loads(self.dhetcd("--json=short", "doctor").stdout)["findings"]
+        found = json.loads(self.dhetcd("--json=short", "doctor").stdout)
         commands = [f["command"] or "" for f in found]
         self.assertTrue([c for c in commands if c.startswith("dhetcd rescue")], found)
         self.assertFalse([c for c in commands if c.startswith("dhetcd remove") or "member remove" in c], found)

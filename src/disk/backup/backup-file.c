@@ -1,0 +1,504 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "backup-file.h"
+
+#include <archive.h>
+#include <archive_entry.h>
+#include <assert.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+#include "deephaven/package.h"
+
+#define TOP "dhetcd-backup/"
+#define MANIFEST TOP "backup.json"
+#define PACKAGE TOP "dh_etcd_config.tgz"
+#define FILES TOP "files"
+#define SNAPSHOT TOP BACKUP_SNAPSHOT
+
+#define MANIFEST_SIZE_MAX (2U * 1024U * 1024U)
+#define ENTRIES_MAX 50000U
+#define BLOCK (64U * 1024U)
+#define SECTOR 512U
+#define BOLT_MAGIC 0xed0cdaedU
+
+typedef struct archive Archive;
+typedef struct archive_entry Entry;
+
+DEFINE_CLEANUP(Archive *, archive_free)
+DEFINE_CLEANUP(Entry *, archive_entry_free)
+
+/* The beginning of the first page of etcd's database, in the byte order of the machine that wrote it. */
+typedef struct BoltMeta {
+        uint8_t page_header[16];
+        uint32_t magic, version, page_size, flags;
+        uint64_t root, sequence, freelist, pages;
+} BoltMeta;
+
+Backup *backup_free(Backup *b) {
+        if (!b)
+                return NULL;
+
+        closep(&b->fd);
+        if (b->package)
+                explicit_bzero(b->package, b->package_size);
+        free(b->package);
+        json_decref(b->manifest);
+        json_decref(b->passwords);
+        strv_free(b->locked_out);
+        free(b->path);
+        free(b);
+        return NULL;
+}
+
+static int fail_archive(Archive *a, const char *what, char **reterr) {
+        int error = archive_errno(a);
+
+        if (error != ENOSPC && error != EIO && error != EPIPE && error != ENOMEM)
+                error = EBADMSG;
+        return fail(reterr, -error, "%s: %s", what,
+                    error == EBADMSG ? SHORT(archive_error_string(a) ?: "invalid archive") : strerror(error));
+}
+
+/* ---- reading ---- */
+
+static int open_reader(int fd, const char *name, Archive **ret, char **reterr) {
+        _cleanup_(archive_freep) Archive *a = archive_read_new();
+
+        if (!a)
+                return -ENOMEM;
+        if (lseek(fd, 0, SEEK_SET) < 0)
+                return fail(reterr, -errno, "%s cannot be read: %s", name, strerror(errno));
+        if (archive_read_support_format_tar(a) != ARCHIVE_OK || archive_read_open_fd(a, fd, BLOCK) != ARCHIVE_OK)
+                return fail(reterr, -EBADMSG,
+                            "%s is neither a snapshot of etcd nor an archive of \"dhetcd backup --export\". If it was "
+                            "compressed or encrypted, undo that first",
+                            name);
+
+        *ret = TAKE_PTR(a);
+        return 0;
+}
+
+static int read_entry(Archive *a, Entry *e, size_t max, char **ret, size_t *ret_size) {
+        int64_t size = archive_entry_size(e);
+        _cleanup_free_ char *data = NULL;
+
+        if (size <= 0 || (uint64_t) size > max)
+                return -EBADMSG;
+        data = calloc(1, (size_t) size + 1);
+        if (!data)
+                return -ENOMEM;
+        if (archive_read_data(a, data, (size_t) size) != size)
+                return -EBADMSG;
+
+        *ret = TAKE_PTR(data);
+        *ret_size = (size_t) size;
+        return 0;
+}
+
+static int read_manifest(Archive *a, Entry *e, Backup *b, char **reterr) {
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        int r;
+
+        r = read_entry(a, e, MANIFEST_SIZE_MAX, &text, &size);
+        if (r >= 0) {
+                b->manifest = json_loadb(text, size, JSON_REJECT_DUPLICATES, NULL);
+                explicit_bzero(text, size);
+        }
+        if (!json_is_object(b->manifest))
+                return fail(reterr, -EBADMSG, "%s is damaged: its backup.json is invalid", b->path);
+        return record_take_format(b->manifest, b->path, reterr);
+}
+
+/* Reads the manifest and the package. With `with_data`, etcd's data is located too. */
+static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
+        _cleanup_(archive_freep) Archive *a = NULL;
+        int r;
+
+        r = open_reader(fd, b->path, &a, reterr);
+        if (r < 0)
+                return r;
+
+        for (unsigned n = 0; n < ENTRIES_MAX; n++) {
+                const char *path;
+                Entry *e;
+
+                r = archive_read_next_header(a, &e);
+                if (r == ARCHIVE_EOF)
+                        break;
+                if (r < ARCHIVE_WARN)
+                        return fail(reterr, -EBADMSG, "%s is damaged: it is cut short, or not a valid archive",
+                                    b->path);
+
+                path = archive_entry_pathname(e);
+                if (archive_entry_filetype(e) != AE_IFREG)
+                        continue;
+
+                if (streq(path, MANIFEST) && !b->manifest) {
+                        r = read_manifest(a, e, b, reterr);
+                        if (r < 0)
+                                return r;
+                } else if (streq(path, PACKAGE) && !b->package) {
+                        r = read_entry(a, e, PACKAGE_SIZE_MAX, &b->package, &b->package_size);
+                        if (r < 0)
+                                return fail(reterr, r, "%s is damaged: its package cannot be read", b->path);
+                } else if (streq(path, SNAPSHOT) && with_data && archive_entry_size(e) > 0) {
+                        b->offset = (uint64_t) archive_filter_bytes(a, 0);
+                        b->bytes = (uint64_t) archive_entry_size(e);
+                        if (b->manifest)
+                                break;
+                }
+        }
+
+        if (!b->manifest || (with_data && b->offset == 0))
+                return fail(reterr, -EBADMSG, "%s is no complete backup: it lacks %s", b->path,
+                            b->manifest ? SNAPSHOT : MANIFEST);
+        b->usec = (uint64_t) json_get_integer(b->manifest, "usec", (json_int_t) b->usec);
+        return 0;
+}
+
+static bool read_meta(const Backup *b, BoltMeta *ret) {
+        return pread(b->fd, ret, sizeof(*ret), (off_t) b->offset) == sizeof(*ret) && ret->magic == BOLT_MAGIC &&
+               ret->page_size > 0;
+}
+
+int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) {
+        _cleanup_(backup_freep) Backup *b = calloc(1, sizeof(Backup));
+        struct stat st;
+        BoltMeta meta;
+        int r;
+
+        if (!b)
+                return -ENOMEM;
+        b->fd = fcntl(fd, F_DUPFD_CLOEXEC, 3);
+        if (b->fd < 0 || fstat(b->fd, &st) < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", name, strerror(errno));
+        if (!S_ISREG(st.st_mode) || st.st_size <= 0)
+                return fail(reterr, -EBADMSG, "%s is no backup: it is empty, or not a regular file", name);
+
+        b->path = strdup(name);
+        if (!b->path)
+                return -ENOMEM;
+        b->bytes = (uint64_t) st.st_size;
+        b->usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
+
+        if (!read_meta(b, &meta)) {
+                r = read_archive(b->fd, b, /* with_data= */ true, reterr);
+                if (r < 0)
+                        return r;
+                if (!read_meta(b, &meta))
+                        return fail(reterr, -EBADMSG, "%s is damaged: its " BACKUP_SNAPSHOT " is no database", name);
+        }
+
+        /* A database has whole pages; etcd's own tools tell by the rest whether a checksum follows. */
+        b->has_checksum = b->bytes % SECTOR == DIGEST_SIZE;
+        if (b->bytes > (uint64_t) st.st_size - b->offset || (!b->has_checksum && b->bytes % SECTOR != 0) ||
+            meta.pages > b->bytes / meta.page_size)
+                return fail(reterr, -EBADMSG, "%s is damaged: it is cut short", name);
+
+        *ret = TAKE_PTR(b);
+        return 0;
+}
+
+/* Returns the configuration.tar beside an etcd.snapshot, or -ENOENT. One of another owner does not belong to it. */
+static int open_configuration(const Backup *b) {
+        _cleanup_free_ char *real = realpath(b->path, NULL), *path = NULL;
+        _cleanup_close_ int fd = -EBADF;
+        struct stat st, data;
+        char *slash = real ? strrchr(real, '/') : NULL;
+
+        if (b->offset > 0 || !slash || !streq(slash + 1, BACKUP_SNAPSHOT))
+                return -ENOENT;
+        path = format("%.*s/" BACKUP_CONFIGURATION, (int) (slash - real), real);
+        if (!path)
+                return -ENOMEM;
+
+        fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+        if (fd < 0 || fstat(fd, &st) < 0 || fstat(b->fd, &data) < 0)
+                return -errno;
+        if (!S_ISREG(st.st_mode) || st.st_uid != data.st_uid)
+                return -ENOENT;
+        return TAKE_FD(fd);
+}
+
+int backup_open(const char *path, Backup **ret, char **reterr) {
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY), configuration = -EBADF;
+        _cleanup_(backup_freep) Backup *b = NULL;
+        int r;
+
+        if (fd < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", path, strerror(errno));
+        r = backup_open_fd(fd, path, &b, reterr);
+        if (r < 0)
+                return r;
+
+        configuration = open_configuration(b);
+        if (configuration < 0 && configuration != -ENOENT)
+                return fail(reterr, configuration, "the " BACKUP_CONFIGURATION " of %s cannot be opened: %s", path,
+                            strerror(-configuration));
+        if (configuration >= 0) {
+                r = read_archive(configuration, b, /* with_data= */ false, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "the " BACKUP_CONFIGURATION " beside it cannot be used");
+        }
+
+        *ret = TAKE_PTR(b);
+        return 0;
+}
+
+int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **reterr) {
+        assert(at + size <= b->bytes);
+
+        for (size_t done = 0; done < size;) {
+                ssize_t n = pread(b->fd, (char *) buffer + done, size - done, (off_t) (b->offset + at + done));
+
+                if (n < 0)
+                        return fail(reterr, -errno, "%s cannot be read: %s", b->path, strerror(errno));
+                if (n == 0)
+                        return fail(reterr, -EBADMSG, "%s has become shorter while it was read", b->path);
+                done += (size_t) n;
+        }
+        return 0;
+}
+
+int backup_check(Backup *b, const char *expected, char **reterr) {
+        uint64_t size = b->bytes - (b->has_checksum ? DIGEST_SIZE : 0);
+        const char *recorded = json_get_string(b->manifest, "sha256");
+        char at_end[DIGEST_HEX_SIZE];
+        uint8_t end[DIGEST_SIZE];
+        ssize_t n;
+        int r;
+
+        if (lseek(b->fd, (off_t) b->offset, SEEK_SET) < 0)
+                return fail(reterr, -errno, "%s cannot be read: %s", b->path, strerror(errno));
+        n = digest_next(b->fd, (size_t) size, b->sha256);
+        if (n < 0)
+                return fail(reterr, (int) n, "%s cannot be read: %s", b->path, strerror((int) -n));
+
+        if (b->has_checksum) {
+                r = backup_read(b, size, end, sizeof(end), reterr);
+                if (r < 0)
+                        return r;
+                hex_encode(end, sizeof(end), at_end);
+                if (!streq(b->sha256, at_end))
+                        return fail(reterr, -EBADMSG,
+                                    "%s is damaged: its SHA-256 is not the one that etcd wrote at its end", b->path);
+        }
+        if ((recorded && !streq(b->sha256, recorded)) || (expected && !streq(b->sha256, expected)))
+                return fail(reterr, -EBADMSG, "%s is damaged: its SHA-256 is not the one that was recorded", b->path);
+        return 0;
+}
+
+/* ---- writing ---- */
+
+static int open_writer(int fd, Archive **ret, char **reterr) {
+        _cleanup_(archive_freep) Archive *a = archive_write_new();
+
+        if (!a)
+                return -ENOMEM;
+        if (archive_write_set_format_gnutar(a) != ARCHIVE_OK || archive_write_open_fd(a, fd) != ARCHIVE_OK)
+                return fail_archive(a, "the archive cannot be written", reterr);
+
+        *ret = TAKE_PTR(a);
+        return 0;
+}
+
+static int write_header(Archive *to, const char *path, uint64_t size, uint64_t usec, char **reterr) {
+        _cleanup_(archive_entry_freep) Entry *e = archive_entry_new();
+
+        if (!e)
+                return -ENOMEM;
+        archive_entry_set_pathname(e, path);
+        archive_entry_set_mode(e, AE_IFREG | 0600);
+        archive_entry_set_size(e, (int64_t) size);
+        archive_entry_set_mtime(e, (time_t) (usec / USEC_PER_SEC), 0);
+        if (archive_write_header(to, e) < ARCHIVE_WARN)
+                return fail_archive(to, "the archive cannot be written", reterr);
+        return 0;
+}
+
+static int write_data(Archive *to, const void *data, size_t size, char **reterr) {
+        if (archive_write_data(to, data, size) != (ssize_t) size)
+                return fail_archive(to, "the archive cannot be written", reterr);
+        return 0;
+}
+
+static int write_entry(Archive *to, const char *path, const char *data, size_t size, char **reterr) {
+        int r;
+
+        r = write_header(to, path, size, now_real(), reterr);
+        if (r < 0)
+                return r;
+        return write_data(to, data, size, reterr);
+}
+
+static int copy_archive_entry(Archive *from, Entry *e, Archive *to, char **reterr) {
+        char block[BLOCK];
+
+        if (archive_write_header(to, e) < ARCHIVE_WARN)
+                return fail_archive(to, "the archive cannot be written", reterr);
+
+        while (archive_entry_size(e) > 0) {
+                ssize_t n = archive_read_data(from, block, sizeof(block));
+                int r;
+
+                if (n < 0)
+                        return fail_archive(from, "the configuration cannot be read", reterr);
+                if (n == 0)
+                        break;
+                r = write_data(to, block, (size_t) n, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int write_files(Archive *to, const char *files, char **reterr) {
+        _cleanup_(archive_freep) Archive *disk = archive_read_disk_new();
+
+        if (!disk)
+                return -ENOMEM;
+        if (archive_read_disk_set_standard_lookup(disk) != ARCHIVE_OK ||
+            archive_read_disk_open(disk, files) != ARCHIVE_OK)
+                return fail_archive(disk, "the configuration cannot be read", reterr);
+
+        for (;;) {
+                _cleanup_free_ char *path = NULL;
+                Entry *e;
+                int r;
+
+                r = archive_read_next_header(disk, &e);
+                if (r == ARCHIVE_EOF)
+                        return 0;
+                if (r < ARCHIVE_WARN || archive_read_disk_descend(disk) < ARCHIVE_WARN)
+                        return fail_archive(disk, "the configuration cannot be read", reterr);
+
+                path = format(FILES "%s", archive_entry_pathname(e) + strlen(files));
+                if (!path)
+                        return -ENOMEM;
+                archive_entry_copy_pathname(e, path);
+                if (archive_entry_filetype(e) != AE_IFREG)
+                        archive_entry_set_size(e, 0);
+                r = copy_archive_entry(disk, e, to, reterr);
+                if (r < 0)
+                        return r;
+        }
+}
+
+static int write_configuration(int fd, const json_t *manifest, const char *package, size_t package_size,
+                               const char *files, char **reterr) {
+        _cleanup_json_ json_t *record = record_with_format(manifest);
+        _cleanup_free_ char *text = record ? json_to_text(record, JSON_INDENT(2)) : NULL;
+        _cleanup_(archive_freep) Archive *to = NULL;
+        int r;
+
+        if (!text)
+                return -ENOMEM;
+        r = open_writer(fd, &to, reterr);
+        if (r < 0)
+                return r;
+
+        r = write_entry(to, MANIFEST, text, strlen(text), reterr);
+        explicit_bzero(text, strlen(text));
+        if (r < 0)
+                return r;
+        if (package) {
+                r = write_entry(to, PACKAGE, package, package_size, reterr);
+                if (r < 0)
+                        return r;
+        }
+        r = write_files(to, files, reterr);
+        if (r < 0)
+                return r;
+
+        if (archive_write_close(to) != ARCHIVE_OK)
+                return fail_archive(to, "the archive cannot be written", reterr);
+        if (fsync(fd) < 0)
+                return fail(reterr, -errno, "the archive cannot be synced: %s", strerror(errno));
+        return 0;
+}
+
+int backup_write_configuration(const char *path, const json_t *manifest, const char *package, size_t package_size,
+                               const char *files, char **reterr) {
+        _cleanup_free_ char *temporary = format("%s.dhetcd-XXXXXX", path);
+        _cleanup_close_ int fd = -EBADF;
+        int r;
+
+        if (!temporary)
+                return -ENOMEM;
+        fd = mkostemp(temporary, O_CLOEXEC);
+        if (fd < 0)
+                return fail(reterr, -errno, "%s cannot be written: %s", path, strerror(errno));
+
+        r = write_configuration(fd, manifest, package, package_size, files, reterr);
+        if (r < 0) {
+                (void) unlink(temporary);
+                return fail_prefix(reterr, r, "%s", path);
+        }
+
+        r = rename_durable(temporary, path);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
+        return 0;
+}
+
+static int export_configuration(const Backup *b, Archive *to, char **reterr) {
+        _cleanup_close_ int fd = open_configuration(b);
+        _cleanup_(archive_freep) Archive *from = NULL;
+        int r;
+
+        if (fd < 0)
+                return fail(reterr, fd, "%s has no " BACKUP_CONFIGURATION " beside it", b->path);
+        r = open_reader(fd, BACKUP_CONFIGURATION, &from, reterr);
+        if (r < 0)
+                return r;
+
+        for (;;) {
+                Entry *e;
+
+                r = archive_read_next_header(from, &e);
+                if (r == ARCHIVE_EOF)
+                        return 0;
+                if (r < ARCHIVE_WARN)
+                        return fail_archive(from, BACKUP_CONFIGURATION " cannot be read", reterr);
+                r = copy_archive_entry(from, e, to, reterr);
+                if (r < 0)
+                        return r;
+        }
+}
+
+int backup_export(const Backup *b, int fd, char **reterr) {
+        _cleanup_(archive_freep) Archive *to = NULL;
+        char block[BLOCK];
+        int r;
+
+        r = open_writer(fd, &to, reterr);
+        if (r < 0)
+                return r;
+        r = export_configuration(b, to, reterr);
+        if (r < 0)
+                return r;
+
+        r = write_header(to, SNAPSHOT, b->bytes, b->usec, reterr);
+        if (r < 0)
+                return r;
+        for (uint64_t at = 0; at < b->bytes; at += BLOCK) {
+                size_t size = b->bytes - at < BLOCK ? (size_t) (b->bytes - at) : BLOCK;
+
+                r = backup_read(b, at, block, size, reterr);
+                if (r < 0)
+                        return r;
+                r = write_data(to, block, size, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (archive_write_close(to) != ARCHIVE_OK)
+                return fail_archive(to, "the archive cannot be written", reterr);
+        return 0;
+}

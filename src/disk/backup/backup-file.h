@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* A backup as a file: etcd's snapshot, a copied member/snap/db, or the archive that "dhetcd backup --export" writes.
+ * The archive is an uncompressed tar file:
+ *
+ *   dhetcd-backup/backup.json          the manifest: what a restore needs to know, passwords included
+ *   dhetcd-backup/dh_etcd_config.tgz   the vendor's package
+ *   dhetcd-backup/files/…              the host's configuration, client folders and cluster.cnf, for people
+ *   dhetcd-backup/etcd.snapshot
+ *
+ * A job keeps etcd.snapshot as a file of its own, and all the rest beside it as configuration.tar. */
+
+#include <stdint.h>
+
+#include "basic/files/digest.h"
+#include "basic/json-util.h"
+
+#define BACKUP_SNAPSHOT "etcd.snapshot"
+#define BACKUP_CONFIGURATION "configuration.tar"
+
+typedef struct Backup {
+        char *path;
+        int fd;
+        uint64_t offset, bytes; /* of etcd's data in the file */
+        bool has_checksum;      /* the data ends with its SHA-256; a copied member/snap/db does not */
+        uint64_t usec;          /* when it was made; CLOCK_REALTIME */
+
+        /* { "usec", "sha256", "cluster_id", "members": [ { "address", "name", "peer_url", "client_url" } ],
+         *   "clients": { FOLDER: { "user", "password" } }, "settings": a host's answer to Settings }.
+         * NULL if the backup has etcd's data only. */
+        json_t *manifest;
+        char *package; /* NULL: it has none */
+        size_t package_size;
+
+        /* What its proof has found. */
+        char sha256[DIGEST_HEX_SIZE];
+        int64_t revision;
+        json_t *passwords;      /* those of the manifest's "clients" that log in */
+        char **locked_out;      /* this host's client folders for which no password does */
+        bool changes_passwords; /* a client folder of this host needs the backup's password */
+} Backup;
+
+Backup *backup_free(Backup *b);
+DEFINE_CLEANUP(Backup *, backup_free)
+
+/* Opens a backup and reads all but etcd's data. Returns -EBADMSG if the file is no backup, or is cut short. */
+int backup_open(const char *path, Backup **ret, char **reterr) _must_check_;
+/* The same for a descriptor, which is duplicated; no configuration.tar is looked for. `name` is for messages. */
+int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) _must_check_;
+
+/* Computes `sha256`, of the database without its checksum. Returns -EBADMSG if that differs from the checksum, from the
+ * manifest's, or from `expected`, which may be NULL. */
+int backup_check(Backup *b, const char *expected, char **reterr) _must_check_;
+
+/* Reads exactly `size` bytes of etcd's data. Several threads may do so at once. */
+int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **reterr) _must_check_;
+
+/* Durably writes a configuration.tar. `files` is a directory that only root can reach; `package` may be NULL. */
+int backup_write_configuration(const char *path, const json_t *manifest, const char *package, size_t package_size,
+                               const char *files, char **reterr) _must_check_;
+
+/* Writes a job's backup as one archive. */
+int backup_export(const Backup *b, int fd, char **reterr) _must_check_;

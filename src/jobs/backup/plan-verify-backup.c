@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Proves a backup. It needs no cluster, and changes no host. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "disk/backup/backup-store.h"
+#include "proof.h"
+
+static int summarize(Work *w, char **reterr) {
+        const Backup *b = w->backup;
+        _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
+        char time[64];
+
+        if (!locked_out)
+                return -ENOMEM;
+        if (b->locked_out)
+                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
+                           "No password is known with which these client folders log in to the backup's data: %s",
+                           locked_out);
+
+        return txn_remember(w->transaction, "summary",
+                            json_sprintf("%s was restored into a throwaway etcd and read: %" PRIu64
+                                         " KiB of %s, revision %" PRId64 "%s",
+                                         b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision,
+                                         b->manifest ? "" : "; it has no configuration and no passwords"),
+                            reterr);
+}
+
+static int prove_apply(void *world, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        Work *w = world;
+        const char *name = w->request->rescue.snapshot;
+        StoredBackup newest;
+        int r;
+
+        if (!name) {
+                backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
+                if (newest.usec == 0)
+                        return fail(reterr, -ENOENT, "this host has no good backup; make one: dhetcd backup");
+                name = newest.job;
+        }
+
+        r = proof_open_backup(w, name, reterr);
+        if (r < 0)
+                return r;
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+        r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0)
+                return r;
+        r = proof_run(w, name, &facts, reterr);
+        if (r < 0)
+                return r;
+        return summarize(w, reterr);
+}
+
+static const Step step_prove = {
+        .name = "prove",
+        .title = "Restoring the backup into a throwaway etcd, and reading it",
+        .refuses = true,
+        .apply = prove_apply,
+};
+
+static const Step *const steps[] = { &step_prove };
+
+const Plan plan_verify_backup = { steps, ELEMENTSOF(steps) };

@@ -1,0 +1,362 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Restores a backup into a throwaway etcd, logs in and reads it. The unit has a network of its own, so nobody else can
+ * reach that etcd, and it can reach nobody. */
+
+#include "prove.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/wait.h>
+
+#include "basic/error.h"
+#include "basic/files/fs.h"
+#include "basic/files/json-file.h"
+#include "basic/process.h"
+#include "disk/backup/backup-file.h"
+#include "disk/restore-program.h"
+#include "etcd/etcd-client.h"
+#include "jobs/backup/proof.h"
+
+#define PEER_URL "http://127.0.0.1:2380"
+#define CLIENT_URL "https://127.0.0.1:2379"
+#define CERTIFICATE "data/fixtures/client/cert.pem" /* which etcd makes for --auto-tls */
+#define OUTPUT "output"
+#define MIB ((uint64_t) 1 << 20)
+#define ROOM_MARGIN (256 * MIB) /* two WAL files of the throwaway etcd, and two of a member on the same file system */
+#define PAUSE_MSEC 50
+#define LOGIN_TIMEOUT (10 * USEC_PER_SEC)
+#define READ_TIMEOUT (600 * USEC_PER_SEC)
+
+typedef struct Proof {
+        json_t *request;
+        int cancel_fd;
+        int lock;      /* of the directory that the scratch folder is in */
+        char *scratch; /* the working directory; NULL until it is ours */
+        pid_t child;
+} Proof;
+
+static void proof_done(Proof *p) {
+        if (p->child > 0) {
+                (void) kill(p->child, SIGKILL);
+                (void) waitpid(p->child, NULL, 0);
+        }
+        if (p->scratch)
+                (void) (remove_tree(p->scratch) < 0);
+        free(p->scratch);
+        closep(&p->lock);
+        json_decref(p->request);
+}
+
+/* systemd ends the unit at its deadline, which cancels every wait here. */
+static int pause_briefly(const Proof *p, char **reterr) {
+        if (poll(&(struct pollfd){ .fd = p->cancel_fd, .events = POLLIN }, 1, PAUSE_MSEC) > 0)
+                return fail(reterr, -ECANCELED, "the proof was stopped, or timed out");
+        return 0;
+}
+
+/* systemd goes on without PrivateNetwork= where the kernel has no network namespaces. */
+static int check_network(char **reterr) {
+        _cleanup_strv_ char **addresses = NULL;
+        int r;
+
+        r = address_list(&addresses);
+        if (r < 0)
+                return fail(reterr, r, "the network addresses cannot be listed: %s", strerror(-r));
+
+        STRV_FOREACH (address, addresses)
+                if (address_check(*address) >= 0)
+                        return fail(reterr, -EOPNOTSUPP,
+                                    "systemd gives the throwaway etcd no network of its own; see: sysctl "
+                                    "user.max_net_namespaces");
+        return 0;
+}
+
+/* One proof runs at a time. It also removes what a power cut has left of an earlier one. */
+static int enter_scratch(Proof *p, uint64_t needed, char **reterr) {
+        const char *parent = json_get_string(p->request, "scratch") ?: "";
+        struct statvfs fs;
+        int r;
+
+        p->lock = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (p->lock < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", parent, strerror(errno));
+        while (flock(p->lock, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK) {
+                r = pause_briefly(p, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        p->scratch = format("%s/.proof", parent);
+        if (!p->scratch)
+                return -ENOMEM;
+        r = remove_tree(p->scratch);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", p->scratch, strerror(-r));
+        if (mkdir(p->scratch, 0700) < 0 || chdir(p->scratch) < 0 || statvfs(".", &fs) < 0)
+                return fail(reterr, -errno, "%s cannot be made: %s", p->scratch, strerror(errno));
+
+        if ((uint64_t) fs.f_bavail * fs.f_frsize < needed + ROOM_MARGIN)
+                return fail(reterr, -ENOSPC,
+                            "%s has %" PRIu64 " MiB free, and the throwaway etcd needs %" PRIu64
+                            " MiB. Make room, or set Directory= in the section [backup] of dhetcd.conf",
+                            parent, (uint64_t) fs.f_bavail * fs.f_frsize / MIB, (needed + ROOM_MARGIN) / MIB);
+        return 0;
+}
+
+/* ---- the programs ---- */
+
+static int spawn(Proof *p, char *const *command, char **reterr) {
+        _cleanup_close_ int output = open(OUTPUT, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+        int r;
+
+        r = output < 0 ? -errno : process_spawn(command, -1, output, output, &p->child);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be started: %s", command[0], strerror(-r));
+        return 0;
+}
+
+/* Returns whether the child has ended, and then its status. */
+static bool has_ended(Proof *p, int *ret_status) {
+        if (waitpid(p->child, ret_status, WNOHANG) != p->child)
+                return false;
+
+        p->child = 0;
+        return true;
+}
+
+/* The end of the program's output goes to the journal, which fewer people can read than a job's result. */
+static int fail_with_output(const char *program, char **reterr) {
+        _cleanup_close_ int fd = open(OUTPUT, O_RDONLY | O_CLOEXEC);
+        char text[4096];
+        off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
+        ssize_t n =
+                fd < 0 ? 0
+                       : pread(fd, text, sizeof(text), size > (off_t) sizeof(text) ? size - (off_t) sizeof(text) : 0);
+
+        if (n > 0)
+                (void) fwrite(text, 1, (size_t) n, stderr);
+        return fail(reterr, -EREMOTEIO, "%s fails on it; see: journalctl -e -u 'dhetcd-proof-*'", program);
+}
+
+static int restore_data(Proof *p, const char *snapshot, bool has_checksum, char **reterr) {
+        _cleanup_strv_ char **command = NULL;
+        _cleanup_free_ char *program = NULL;
+        int r, status;
+
+        r = restore_program_find(NULL, &program, reterr);
+        if (r < 0)
+                return r;
+        r = restore_program_command(&(RestoreCommand){ .program = program,
+                                                       .snapshot = snapshot,
+                                                       .has_checksum = has_checksum,
+                                                       .name = "proof",
+                                                       .peer_url = PEER_URL,
+                                                       .cluster = "proof=" PEER_URL,
+                                                       .token = "proof" },
+                                    &command);
+        if (r < 0)
+                return r;
+        if (strv_append(&command, "--data-dir=data") < 0 || setenv("ETCDCTL_API", "3", 1) < 0)
+                return -ENOMEM;
+
+        r = spawn(p, command, reterr);
+        if (r < 0)
+                return r;
+        while (!has_ended(p, &status)) {
+                r = pause_briefly(p, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return status == 0 ? 0 : fail_with_output(program, reterr);
+}
+
+static int start_etcd(Proof *p, char **reterr) {
+        const char *const command[] = {
+                json_get_string(p->request, "etcd") ?: "etcd",
+                "--name=proof",
+                "--data-dir=data",
+                "--listen-peer-urls=" PEER_URL,
+                "--listen-client-urls=" CLIENT_URL,
+                "--advertise-client-urls=" CLIENT_URL,
+                "--auto-tls",
+                "--heartbeat-interval=20",
+                "--election-timeout=200",
+                "--quota-backend-bytes=-1",
+                NULL,
+        };
+
+        return spawn(p, (char *const *) command, reterr);
+}
+
+/* ---- logging in and reading ---- */
+
+/* Returns 1 with a client that has logged in, or 0 if etcd refuses the password. Waits for etcd's start. */
+static int log_in(Proof *p, const json_t *login, EtcdClient **ret, char **reterr) {
+        for (;;) {
+                _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
+                int r, status;
+
+                if (path_exists(CERTIFICATE) > 0) {
+                        r = etcd_client_new(&(EtcdOptions){ .user = json_get_string(login, "user") ?: "",
+                                                            .password = json_get_string(login, "password") ?: "",
+                                                            .ca_file = CERTIFICATE,
+                                                            .cancel_fd = p->cancel_fd },
+                                            &c, reterr);
+                        if (r < 0)
+                                return r;
+
+                        r = etcd_login(c, CLIENT_URL, LOGIN_TIMEOUT, reterr);
+                        if (r >= 0) {
+                                *ret = TAKE_PTR(c);
+                                return 1;
+                        }
+                        if (r == -EACCES || r == -EREMOTEIO)
+                                return 0;
+                }
+
+                if (has_ended(p, &status))
+                        return fail_with_output("etcd", reterr);
+                r = pause_briefly(p, reterr);
+                if (r < 0)
+                        return r;
+        }
+}
+
+/* The hash makes etcd read every key and value. */
+static int read_data(EtcdClient *c, json_t *result, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        _cleanup_free_ char *alarms = NULL;
+        EtcdHash hash;
+        int r;
+
+        r = etcd_status(c, CLIENT_URL, LOGIN_TIMEOUT, &status, reterr);
+        if (r < 0)
+                return r;
+        r = etcd_alarms(c, CLIENT_URL, LOGIN_TIMEOUT, &alarms, reterr);
+        if (r < 0)
+                return r;
+        r = etcd_hash_kv(c, CLIENT_URL, 0, READ_TIMEOUT, &hash, reterr);
+        if (r < 0)
+                return r;
+
+        if (json_object_update_new(result, json_pack("{sI ss ss*}", "revision", (json_int_t) status.revision, "version",
+                                                     status.version, "alarms", alarms)) < 0)
+                return -ENOMEM;
+        return 0;
+}
+
+static int try_logins(Proof *p, json_t *result, char **reterr) {
+        _cleanup_json_ json_t *works = json_array();
+        json_t *login;
+        size_t i;
+
+        json_array_foreach (json_object_get(p->request, "logins"), i, login) {
+                _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
+                int r;
+
+                r = log_in(p, login, &c, reterr);
+                if (r < 0)
+                        return r;
+                if (json_array_append_new(works, json_boolean(r > 0)) < 0)
+                        return -ENOMEM;
+                if (r == 0 || !json_is_true(json_object_get(login, "reads")) || json_object_get(result, "revision"))
+                        continue;
+
+                r = read_data(c, result, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return json_object_set(result, "logins", works) < 0 ? -ENOMEM : 0;
+}
+
+/* ---- all of it ---- */
+
+/* A file that another account can change is read once, and so is a part of an archive. */
+static bool needs_copy(const Backup *b) {
+        struct stat st;
+
+        return b->offset > 0 || fstat(b->fd, &st) < 0 || st.st_uid != 0 || (st.st_mode & 0422) != 0400;
+}
+
+static int replace_by_copy(Backup **b, char **reterr) {
+        _cleanup_close_ int fd = -EBADF;
+        Backup *copy;
+        int r;
+
+        r = lseek((*b)->fd, (off_t) (*b)->offset, SEEK_SET) < 0 ? -errno : 0;
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be read: %s", (*b)->path, strerror(-r));
+        r = copy_file_durable((*b)->fd, (size_t) (*b)->bytes, "./" BACKUP_SNAPSHOT, 0600);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be copied: %s", (*b)->path, strerror(-r));
+
+        fd = open(BACKUP_SNAPSHOT, O_RDONLY | O_CLOEXEC);
+        if (fd < 0)
+                return -errno;
+        r = backup_open_fd(fd, (*b)->path, &copy, reterr);
+        if (r < 0)
+                return r;
+
+        backup_free(*b);
+        *b = copy;
+        return 0;
+}
+
+static int prove(Proof *p, json_t *result, char **reterr) {
+        _cleanup_(backup_freep) Backup *b = NULL;
+        bool copied;
+        int r;
+
+        r = check_network(reterr);
+        if (r < 0)
+                return r;
+        r = backup_open_fd(STDIN_FILENO, json_get_string(p->request, "name") ?: "the backup", &b, reterr);
+        if (r < 0)
+                return r;
+
+        copied = needs_copy(b);
+        r = enter_scratch(p, copied ? 2 * b->bytes : b->bytes, reterr);
+        if (r < 0)
+                return r;
+        r = copied ? replace_by_copy(&b, reterr) : 0;
+        if (r < 0)
+                return r;
+        r = backup_check(b, json_get_string(p->request, "sha256"), reterr);
+        if (r < 0)
+                return r;
+        if (json_object_set_new(result, "sha256", json_string(b->sha256)) < 0)
+                return -ENOMEM;
+
+        r = restore_data(p, copied ? BACKUP_SNAPSHOT : "/proc/self/fd/0", b->has_checksum, reterr);
+        if (r < 0)
+                return r;
+        r = start_etcd(p, reterr);
+        if (r < 0)
+                return r;
+        return try_logins(p, result, reterr);
+}
+
+int prove_run(const char *dir, int cancel_fd, char **reterr) {
+        _cleanup_free_ char *request = format("%s/" PROOF_REQUEST, dir), *path = format("%s/" PROOF_RESULT, dir),
+                            *why = NULL;
+        _cleanup_(proof_done) Proof p = { .cancel_fd = cancel_fd, .lock = -EBADF };
+        _cleanup_json_ json_t *result = json_object();
+        int r;
+
+        if (!request || !result)
+                return -ENOMEM;
+        r = json_file_read(request, &p.request, reterr);
+        if (r < 0)
+                return r;
+
+        r = prove(&p, result, &why);
+        if (r < 0 && json_object_update_new(result, json_pack("{si ss}", "error", r, "why", error_text(why, r))) < 0)
+                return -ENOMEM;
+        return json_file_write(path, result, reterr);
+}

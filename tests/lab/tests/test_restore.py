@@ -1,0 +1,319 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""dhetcd restore, and backups that are exported and verified."""
+
+import json
+import tarfile
+import unittest
+
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, prepare_operators, states
+from dhlab import fingerprint
+
+CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
+CTL = "/usr/illumon/latest/bin/etcdctl.sh"
+KEY = "/schema/key-000000"
+BLOCK = "/etc/systemd/system/dh-etcd.service.d/zz-dhetcd-restore.conf"
+
+
+class RestoreCase(LabCase):
+    def run_dhetcd(self, *argv, expect=SUCCEEDED, host="dh1"):
+        done = self.dhetcd(*argv, host=host, timeout=600)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def backup(self):
+        self.run_dhetcd("backup")
+        return self.newest_job()["job"]
+
+    def restore(self, *argv, expect=SUCCEEDED):
+        return self.run_dhetcd("restore", "--yes", *argv, expect=expect)
+
+    def value(self, key, host="dh1"):
+        return self.lab.etcdctl(host, "get", "--print-value-only", key).stdout.strip()
+
+    def header(self, host="dh1"):
+        return json.loads(self.lab.etcdctl(host, "get", KEY, "-w", "json").stdout)["header"]
+
+    def unit(self, host, verb="is-active"):
+        return self.lab.exec(host, ["systemctl", verb, "dh-etcd"], check=False).stdout.strip()
+
+    def kept(self, host, job):
+        return list(self.lab.host(host).path("/var/lib/etcd/dh").glob(f"*.dhetcd-{job}.*/member/snap/db"))
+
+    def wait_end(self, job, host="dh1"):
+        self.wait(f"job {job} has ended", lambda: self.job(job, host)["state"] not in ("queued", "running"), 400)
+        return self.job(job, host)["state"]
+
+    def assert_restored(self, members):
+        self.assert_voters(members)
+        for host in self.lab.hosts[:members]:
+            self.assertTrue(self.value(KEY, host.name).startswith("value 0"), host.name)
+            self.assertFalse(host.path(BLOCK).exists(), host.name)
+        self.lab.check_clients(*(h.name for h in self.lab.hosts[:members]), complete=True)
+
+
+class Restore(RestoreCase):
+    seconds = 50
+    lab_options = {"hosts": 3, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+
+    def test_1_deleted_keys(self):
+        """With a client that writes and one that watches. The plan changes nothing; the present data is saved."""
+        backup = self.backup()
+        self.lab.etcdctl("dh1", "del", "--prefix", "/schema/")
+        self.lab.etcdctl("dh1", "put", "/since", "the backup")
+        old = self.header()
+        self.lab.write("dh2", f"{CLIENTS}/schema/cluster_id", f"{old['cluster_id']:x}\n")
+
+        before = states(self.lab)
+        plan = self.run_dhetcd("plan", "restore", backup)
+        for words in ("was restored into a throwaway etcd", "Lost: everything that was written after",
+                      "restore-swap", f"To do it: dhetcd restore {backup}"):
+            self.assertIn(words, plan)
+        self.assertIn("Use --yes", self.run_dhetcd("restore", backup, expect=REFUSED))
+        self.assertEqual(states(self.lab), before)
+
+        self.lab.exec("dh1", ["systemd-run", "-q", "-u", "watcher", "-p", "StandardOutput=file:/root/heard", CTL, "watch",
+                              "/since"])
+        self.addCleanup(self.lab.exec, "dh1", ["systemctl", "reset-failed"])
+        self.addCleanup(self.lab.exec, "dh1", ["systemctl", "stop", "watcher"], check=False)
+        with self.lab.writer() as writer:
+            output = self.restore(backup)
+            written = writer.stats()["writes"]
+            self.wait("the writer goes on", lambda: writer.stats()["writes"] > written + 5, 60)
+        print(f"\nrestored: {writer.stats()}")
+        job = self.newest_job()["job"]
+
+        self.assert_restored(3)
+        self.assertEqual(self.value("/since"), "")
+        new = self.header()
+        self.assertNotEqual(new["cluster_id"], old["cluster_id"])
+        self.assertGreater(new["revision"], old["revision"] + written)
+        self.assertIn("has been compacted", self.lab.etcdctl("dh1", "watch", f"--rev={old['revision']}", "/since",
+                                                             check=False).stderr)
+        self.assertEqual(self.lab.read("dh2", f"{CLIENTS}/schema/cluster_id"), f"{new['cluster_id']:x}\n")
+        self.assertIn("Left to do: Deephaven's processes must be restarted", output)
+        self.assertEqual([len(self.kept(h.name, job)) for h in self.lab.hosts], [1, 1, 1])
+        self.assert_levels(job, "dh1")
+
+        self.restore(job)
+        self.assertEqual((self.value("/since"), self.value(KEY)), ("the backup", ""))
+        self.restore(backup)
+        self.assertIn("The last good backup is 0 h", self.run_dhetcd("doctor"))
+
+    def test_2_interrupted(self):
+        """Before the decision all members get their old data back; after it one that lost power is started."""
+        backup = self.backup()
+        self.lab.etcdctl("dh1", "put", "/since", "the backup")
+        before = states(self.lab)
+
+        def reboot_and_kill():
+            self.lab.cut_power("dh2")
+            self.lab.boot("dh2")
+            self.assertEqual(self.unit("dh2"), "inactive")
+            self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"])
+
+        event = At(self, "run.restore-swap.applied", reboot_and_kill)
+        self.restore(backup, expect=ROLLED_BACK)
+        event.done()
+        self.assert_voters(3)
+        self.assertEqual(self.value("/since", "dh2"), "the backup")
+        now = states(self.lab)
+        for name, state in before.items():
+            self.assertEqual(fingerprint.undone(state, now[name]), [], name)
+
+        event = At(self, "run.restore-decide.after-commit", lambda: self.lab.cut_power("dh3"))
+        self.assertIn(f"started on return: {address(3)}", self.restore(backup))
+        event.done()
+        self.assertEqual(self.value("/since"), "")
+        self.lab.boot("dh3")
+        self.wait("dh3 is started", lambda: self.unit("dh3") == "active")
+        self.wait("dh3 is unlocked", lambda: not self.lab.host("dh3").path("/var/lib/dhetcd/host/lock.json").exists())
+        self.assert_restored(3)
+
+    def test_3_taken_over(self):
+        """The job's host loses power after the decision. Another one ends the job; the first follows at boot."""
+        backup = self.backup()
+        self.lab.etcdctl("dh1", "put", "/since", "the backup")
+        event = At(self, "run.restore-decide.applied", lambda: self.lab.cut_power("dh1"))
+        job = self.run_dhetcd("restore", "--yes", "--no-block", backup).strip()
+        event.join(300)
+        event.done()
+
+        self.run_dhetcd("recover", "--takeover", job, host="dh2")
+        self.assertEqual(self.value("/since", "dh2"), "")
+        self.lab.boot("dh1")
+        self.assertEqual(self.wait_end(job), "succeeded")
+        self.assert_restored(3)
+
+    def test_4_lost_members(self):
+        """One boots during the restore and one after it. Neither is in anybody's endpoints, and both are stopped."""
+        backup = self.backup()
+        self.lab.write("dh1", "/etc/systemd/system/dhetcd-notify@.service",
+                       "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'dhetcd show --json=short %i >>/root/notified'\n")
+        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
+        self.lab.cut_power("dh2")
+        self.lab.cut_power("dh3")
+        self.assertIn("--others-are-off", self.restore(backup, expect=REFUSED))
+
+        event = At(self, "run.restore-swap.applied", lambda: self.lab.boot("dh2", wait=False))
+        output = self.restore("--others-are-off", backup)
+        event.done()
+        self.assertIn(f"Left out: {address(3)}", output)
+        self.assertEqual(self.lab.read("dh1", f"{CLIENTS}/schema/endpoints"), f"https://{address(1)}:2379\n")
+
+        def is_stopped(number):
+            notified = self.lab.host("dh1").path("/root/notified")
+            return f"{address(number)} returned with the old cluster's data" in notified.read_text()
+
+        self.wait("dh2 is stopped", lambda: is_stopped(2))
+        self.lab.boot("dh3", wait=False)
+        self.wait("dh3 is stopped", lambda: is_stopped(3))
+        for host in ("dh2", "dh3"):
+            self.assertEqual((self.unit(host), self.unit(host, "is-enabled")), ("inactive", "disabled"))
+            self.assertEqual(self.lab.read(host, f"{CLIENTS}/schema/endpoints"), f"https://{address(1)}:2379\n")
+        self.assert_restored(1)
+
+        self.add(address(2), address(3))
+        self.assert_restored(3)
+
+
+class TwoClusters(RestoreCase):
+    """The members that a rescue has left out return while nobody watches for them."""
+
+    seconds = 90
+    lab_options = {"hosts": 3, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+
+    def test_doctor_names_the_current_one(self):
+        backup = self.backup()
+        self.lab.cut_power("dh2")
+        self.lab.cut_power("dh3")
+        self.run_dhetcd("rescue", "--yes-i-lose-quorum", f"--from-snapshot={backup}")
+        self.lab.check_packages("dh1")
+        self.lab.exec("dh1", ["systemctl", "stop", "dhetcd-recover.timer", "dhetcd-watch-*"])
+        self.lab.boot("dh2", wait=False)
+        self.lab.boot("dh3")
+
+        for host in ("dh1", "dh2"):
+            found = json.loads(self.run_dhetcd("--json=short", "doctor", expect=FOUND, host=host))
+            self.assertEqual(found[0]["id"], "cluster-split", found)
+            self.assertIn(f"The current cluster is the one on {address(1)}", found[0]["evidence"])
+            self.assertFalse([f for f in found if f["where"] == address(1) and "dh-etcd" in f["command"]], found)
+
+        self.run_dhetcd("recover", "--all")
+        self.wait("both are stopped", lambda: self.unit("dh2") == self.unit("dh3") == "inactive")
+        self.assert_restored(1)
+
+
+class Export(RestoreCase):
+    """A backup is all that is needed."""
+
+    seconds = 50
+    lab_options = {"hosts": 2, "members": 2, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+    ARCHIVE = "/root/backup.tar"
+
+    def test_1_export_and_verify(self):
+        self.lab.exec("dh1", ["install", "-d", "/srv/backups"])
+        self.lab.write("dh1", CONF, "[backup]\nDirectory=/srv/backups\n[job]\nKeepBackups=1\n")
+        self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
+        self.lab.exec("dh1", ["install", "-d", "/srv/backups/0badcafe"])  # of an earlier installation
+        first = self.backup()
+        self.run_dhetcd("backup", f"--export={self.ARCHIVE}")
+        archive = self.lab.host("dh1").path(self.ARCHIVE)
+        self.assertEqual(archive.stat().st_mode & 0o777, 0o600)
+        with tarfile.open(archive) as opened:
+            names = " ".join(opened.getnames())
+        for part in ("etcd.snapshot", "config.yaml", "client/schema/password", "dh_etcd_config.tgz", "cluster.cnf"):
+            self.assertIn(part, names)
+        self.assertIn("was restored into a throwaway etcd", self.run_dhetcd("backup", "--verify", self.ARCHIVE))
+
+        self.lab.exec("dh1", ["sh", "-c", "dhetcd backup --export=- | cat >/root/piped.tar"], timeout=120)
+        job = self.newest_job()["job"]
+        self.run_dhetcd("backup", "--verify", "/root/piped.tar")
+        kept = {p.name for p in self.lab.host("dh1").path("/srv/backups").iterdir()}
+        self.assertTrue({job, "0badcafe"} <= kept and first not in kept, kept)
+
+        self.run_dhetcd("backup", "--verify")
+        self.assertIn(f"and verified: job {job}", self.run_dhetcd("doctor"))
+        self.lab.exec("dh1", ["dd", "if=/dev/urandom", f"of=/srv/backups/{job}/etcd.snapshot", "bs=1", "count=8",
+                              "seek=9000", "conv=notrunc"])
+        self.assertIn("is damaged", self.run_dhetcd("backup", "--verify", job, expect=REFUSED))
+        self.assertIn("is damaged", self.restore(job, expect=REFUSED))
+        self.assertNotIn(job, self.run_dhetcd("doctor"))
+        self.assertIn("is neither a snapshot", self.restore("/etc/passwd", expect=REFUSED))
+
+    def test_2_copied_database(self):
+        self.lab.exec("dh1", ["sh", "-c", "cp /var/lib/etcd/dh/*/member/snap/db /root/db"])
+        self.lab.etcdctl("dh1", "del", KEY)
+        output = self.restore("/root/db")
+        self.assertIn("The backup is a copied database", output)
+        self.assertIn("The backup has etcd's data only", output)
+        self.assert_restored(2)
+
+    def test_3_hosts_without_etcd(self):
+        """Both hosts have the vendor's software again, and nothing else."""
+        self.lab.etcdctl("dh1", "put", "/precious", "data")
+        self.run_dhetcd("backup", f"--export={self.ARCHIVE}")
+        self.lab.all(lambda h: h.exec(["sh", "-c", "systemctl disable --now dh-etcd; rm -r /etc/etcd/dh /var/lib/etcd/dh "
+                                       "/etc/sysconfig/deephaven/etcd /etc/systemd/system/dh-etcd.service; "
+                                       "systemctl daemon-reload"]))
+        self.assertIn("has none to give it", self.restore("/root/db", expect=REFUSED))
+        self.assertIn("gets the backup's", self.restore(self.ARCHIVE))
+        self.assert_restored(2)
+        self.assertEqual(self.value("/precious", "dh2"), "data")
+        self.lab.check_packages()
+
+    def test_4_installed_anew(self):
+        """The installer has made another cluster, with other certificates and passwords."""
+        saved = {name: self.lab.host("dh1").path(name).read_bytes() for name in (self.ARCHIVE, "/root/db")}
+        self.new_lab()
+        for name, data in saved.items():
+            self.lab.write("dh1", name, data, 0o600)
+
+        started = self.etcd_started("dh1")
+        self.assertIn("does not log in to the data", self.restore("/root/db", expect=REFUSED))
+        self.assertEqual(self.etcd_started("dh1"), started)
+        self.assertIn("get the passwords of the backup", self.restore(self.ARCHIVE))
+        self.assert_restored(2)
+        self.assertEqual(self.value("/precious", "dh2"), "data")
+        self.lab.check_packages()
+
+    def test_5_who_may(self):
+        """Operators make and verify backups. They neither export nor restore them."""
+        prepare_operators(self.lab)
+        self.assertEqual(self.as_user("alice", "dhetcd", "backup").returncode, SUCCEEDED)
+        job = self.newest_job()["job"]
+        self.assertEqual(self.as_user("alice", "dhetcd", "backup", "--verify", job).returncode, SUCCEEDED)
+        for argv, words in ((["backup", "--export=-", job], "Only root"), (["restore", "--yes", job], "authentication"),
+                            (["backup", "--verify", "/etc/passwd"], "Only root"),
+                            (["plan", "restore", "/etc/passwd"], "Only root")):
+            done = self.as_user("alice", "dhetcd", *argv)
+            self.assertEqual((done.returncode, done.stdout), (REFUSED, ""), done.stderr)
+            self.assertIn(words, done.stderr)
+        self.restore(job)  # through the ssh user that is not root
+        self.assert_restored(2)
+
+
+class RestoreOldest(RestoreCase):
+    """etcd 3.4.23 cannot raise the revision, and the plan says so."""
+
+    seconds = 40
+    lab_options = {"hosts": 2, "members": 2, "etcd_version": "3.4.23", "meson_options": ["-Dfailpoints=true"],
+                   "switches": {"ca": "same"}}
+    words = "The revision falls"
+
+    def test_without_quorum(self):
+        backup = self.backup()
+        self.lab.etcdctl("dh1", "del", KEY)
+        self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
+        output = self.restore(backup)
+        self.assertIn(self.words, output)
+        self.assertIn("No quorum answers", output)
+        self.assert_restored(2)
+
+
+class RestoreNewest(RestoreOldest):
+    lab_options = {**RestoreOldest.lab_options, "etcd_version": "3.5.30"}
+    words = "The revision is raised"
+
+
+if __name__ == "__main__":
+    unittest.main()
