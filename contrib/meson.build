@@ -22,6 +22,7 @@ man_pages = {
   'dhetcd-doctor.1' : 'dhetcd-doctor.1.scd',
   'dhetcd-install.1' : 'dhetcd-install.1.scd',
   'dhetcd-rescue.1' : 'dhetcd-rescue.1.scd',
+  'dhetcd-restore.1' : 'dhetcd-restore.1.scd',
   'dhetcd-json.5' : 'dhetcd-json.5.scd',
   'dhetcdd.8' : 'dhetcdd.8.scd',
   'dhetcd-add@.service.8' : 'dhetcd-add.service.8.scd',

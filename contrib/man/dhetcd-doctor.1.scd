@@ -43,7 +43,8 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 
 *cluster-split*
 	An endpoint of the root client, or a member's URL, answers for another cluster, as members do that return after a restore. This host's
-	own member decides which cluster dhetcd uses; without a running one, jobs are refused.
+	own member decides which cluster dhetcd uses; without a running one, jobs are refused. After a rescue or restore by dhetcd the finding
+	names the current cluster, and the members that were left out and still run.
 
 *data-differs*
 	The voters have different hashes of their data at one revision. The member that differs from the majority is named.
@@ -111,6 +112,9 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 
 *certificate-ends*, *certificate-ended*
 	A certificate, or a CA, of a member's config.yaml expires within 60 days; it has expired, or is not valid yet. *dhetcd renew* makes new ones.
+
+*backup-old*
+	*dhetcd-backup.timer* is enabled on a host, but the last good backup on any host is more than 50 hours old.
 
 *lock-left*
 	A host is locked by a job that is not open on its own host. Where that host does not answer, that is not known.

@@ -217,6 +217,10 @@ What a rescue found, would do, and would lose.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a20++
 What to do with a member that was lost.
 
+*MEMBER_STOPPED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71++
+A member that a rescue or restore had left out has returned, and was stopped.
+
 *JOB_TAKEN_OVER*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a21++
 Another host works on job JOB now.

@@ -6,11 +6,13 @@ dhetcd-worker, dhetcd.slice - does a job
 
 # SYNOPSIS
 
-/usr/libexec/dhetcd/dhetcd-worker run|recover|revert|follow _JOB_
+/usr/libexec/dhetcd/dhetcd-worker run|recover|revert|follow|watch _JOB_
 
 /usr/libexec/dhetcd/dhetcd-worker retry _JOB_ [_SECONDS_ [_ADDRESS_]]
 
 /usr/libexec/dhetcd/dhetcd-worker probe _REQUEST_
+
+/usr/libexec/dhetcd/dhetcd-worker prove _REQUEST_
 
 /usr/libexec/dhetcd/dhetcd-worker checks
 
@@ -43,12 +45,18 @@ is refused for good, nor while this host shuts down.
 *follow*
 	Brings hosts that were unreachable when the job ended to the same end.
 
+*watch*
+	The main process of *dhetcd-watch-*_JOB_*.service*: waits for the hosts that a rescue or restore went on without, and does the same.
+
 *revert*
 	Takes the nodes that were added out again: *dhetcd rollback*.
 
 *probe*
 	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
 	doctor*. _REQUEST_ is JSON; the answer is a line of JSON on standard output.
+
+*prove*
+	The main process of *dhetcd-proof-*_ID_*.service*, in a sandbox without a network: restores a backup into a throwaway etcd.
 
 *checks*
 	Prints the ID and the severity of each finding of *dhetcd-doctor*(1).

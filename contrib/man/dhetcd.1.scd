@@ -78,6 +78,9 @@ Where a host never comes back:
 *dhetcd recover --takeover* _JOB_
 	ends, on another host, a job whose own host is lost.
 
+*dhetcd restore* _BACKUP_
+	brings the whole cluster back to a backup; see *dhetcd-restore*(1).
+
 *dhetcd rescue*
 	is the last resort where the quorum is lost for good; see *dhetcd-rescue*(1).
 
@@ -197,19 +200,28 @@ stands for several addresses, or for two members, is refused. So is an IPv4 addr
 	*org.dhetcd1.renew*. See *dhetcd-steps*(7).
 
 *backup*
-	Save a snapshot of etcd's data on this host, as a job: any host with a member will do, and the cluster needs a leader, no more, which need
+	Save a snapshot of etcd's data on this host, with its configuration, client folders, package and _cluster.cnf_, as a job: any host with a member will do, and the cluster needs a leader, no more, which need
 	not answer this host. No host is
 	changed or locked. The snapshot's SHA-256 is verified. The newest 7 are kept (*KeepBackups=* in *dhetcd.conf*(5)), however old they are,
-	and however many other jobs there were. Refused where _/var/lib/dhetcd_ has too little room. polkit asks for *org.dhetcd1.backup*.
+	and however many other jobs there were. Refused where _/var/lib/dhetcd_, or *Directory=*, has too little room. polkit asks for *org.dhetcd1.backup*.
 
 	For one every night: *systemctl enable --now dhetcd-backup.timer*, on one member's host. It runs *dhetcd-backup.service*; the time is set with
 	*systemctl edit dhetcd-backup.timer*.
 
 *backup --list*
 	List the snapshots of etcd's data that jobs of this host have saved, those of *add* and *remove*, too, oldest first: when, by which job, size,
-	path, and the revision that it has at least. *dhetcd rescue --from-snapshot=*_JOB_ restores one where the quorum is lost. What shall outlive this
-	host has to be copied elsewhere: the file at that path, which is root's alone, is all that is needed, and *--from-snapshot=* takes such a
-	file, as *etcdutl snapshot restore* does.
+	path, and the revision that it has at least. *dhetcd restore* _JOB_ restores one.
+
+*backup --export=*_FILE_ [_JOB_]
+	Make a backup, or take that of _JOB_, and write it as one tar archive, which is all that *dhetcd restore* needs; _-_ is standard output. It has
+	keys and passwords and is not encrypted, so only root may export.
+
+*backup --verify* [_BACKUP_]
+	Restore the newest backup, a job's or a file into a throwaway etcd without a network, and log in to it with the passwords that belong to it.
+	The cluster is not touched. A backup that fails no longer counts as a good one for *doctor* and the metrics.
+
+*restore* _BACKUP_ [_JOB_]
+	Give every member the data of a backup: see *dhetcd-restore*(1). *plan restore* shows what it would do.
 
 *watch* [_JOB_]
 	Follow a job from its beginning until it has ended. Without: the job that runs. ^C stops watching, not the job, as with
@@ -299,7 +311,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	one is refused (exit code 1). Where the cluster has changed meanwhile, it is examined again before anything is done.
 
 *--no-block*
-	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
+	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
 
 *--restart=*_needed_|_always_
 	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: restart running members only where they have to trust a new CA, or all of them, as the vendor's page does.
@@ -357,14 +369,20 @@ An option is refused (exit code 2) by a verb that does not take it.
 
 *--from-snapshot=*_JOB_|_FILE_
 	With *rescue*: do not go on with this member's own data, but restore the *etcd.snapshot* that a job of this host saved, or
-	a snapshot of etcd in a file. Its SHA-256 is checked; a file must stay the same until it is restored. It must be where
+	a file that *restore* would take. It is tried in a throwaway etcd first; a file must stay the same until it is restored. It must be where
 	*dhetcdd* can see it: not in _/tmp_.
+
+*--others-are-off*
+	With *restore*, and its *plan* or *check*: go on though most members do not answer. Their hosts must be off.
+
+*--export=*_FILE_, *--verify*
+	With *backup*: see above.
 
 *--fingerprint=*_SHA256:…_
 	With *trust*: accept the key with this fingerprint, as *ssh-keygen -l* prints it, and no other, without asking.
 
 *--yes*
-	With *trust*: accept what the host offers without asking. Only where nobody can be between you and the host. With *remove*, *replace*, *defrag*, *renew* and *rollback*: do not ask.
+	With *trust*: accept what the host offers without asking. Only where nobody can be between you and the host. With *remove*, *replace*, *defrag*, *renew*, *restore* and *rollback*: do not ask.
 
 *--list*
 	With *trust* and *backup*: see above.
@@ -444,7 +462,7 @@ outcome is printed.
 	Rolled back: everything is as it was before. (Not with *rollback*, where this is what was asked for.)
 
 *11*
-	Stuck, or stuck and then ended by a rescue: see *dhetcd show*, then *dhetcd recover*.
+	Stuck, or stuck and then ended by a rescue or restore: see *dhetcd show*, then *dhetcd recover*.
 
 *75*
 	Busy: another job runs or waits and *--no-wait* was given, or the queue (64 jobs) is full.
@@ -488,5 +506,5 @@ out of it.
 
 # SEE ALSO
 
-*dhetcd-doctor*(1), *dhetcd-rescue*(1), *dhetcd-install*(1), *dhetcd-json*(5), *dhetcd.conf*(5), *org.dhetcd1*(5),
+*dhetcd-doctor*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1), *dhetcd-install*(1), *dhetcd-json*(5), *dhetcd.conf*(5), *org.dhetcd1*(5),
 *dhetcd-steps*(7), *dhetcd-journal*(7), *dhetcdd*(8), *dhetcd-add@.service*(8), *dhetcd-worker*(8)

@@ -96,6 +96,13 @@ the login shell there prints before the connection is made does no harm.
 	How many snapshots of *dhetcd backup* are kept, with the records of their jobs, to which the two above do not apply; 1 to 10000. When one
 	more has succeeded, the oldest is removed. Each takes as much of _/var/lib/dhetcd_ as etcd's database. Default: 7.
 
+# [BACKUP]
+
+*Directory=*
+	An existing directory, usually on another file system, in which backups are kept as _JOB/etcd.snapshot_ and _JOB/configuration.tar_. They
+	hold keys and passwords. Those of expired jobs are removed at the next backup; what another installation has left there stays. Empty, the
+	default: in the job's folder in _/var/lib/dhetcd_.
+
 # [RECOVER]
 
 *BudgetSec=*

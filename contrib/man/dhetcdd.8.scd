@@ -112,8 +112,8 @@ as Debian's packages do with what is theirs, or, after an RPM, which knows no pu
 private key in _/etc/dhetcd/ssh_ is gone as well (to keep it, do not purge); what other hosts have in _authorized_keys_ of it is for
 nobody any more. The user and the group stay in any case.
 
-No removal deletes a backup of etcd's data. A purge moves them to _/var/backups/dhetcd/JOB.snapshot_, and says so; *dhetcd rescue
-\--from-snapshot=* takes such a file.
+No removal deletes a backup of etcd's data. A purge moves them to _/var/backups/dhetcd/JOB.snapshot_, and says so; *dhetcd restore*
+takes such a file. It has etcd's data only: to keep the configuration too, export the backup first.
 
 # NOTIFICATION
 
@@ -139,6 +139,9 @@ On a host with the textfile collector of *node_exporter* (*TextfileDirectory=* o
 *dhetcd_last_backup_timestamp_seconds*
 	When the last successful *dhetcd backup* on this host ended; 0 if there is none. To be alerted when a nightly backup is
 	missing: _time() - max(dhetcd\_last\_backup\_timestamp\_seconds) > 93600_.
+
+*dhetcd_last_good_backup_timestamp_seconds*, *dhetcd_last_verified_backup_timestamp_seconds*
+	When the newest backup on this host was made, by any job, that has not failed a verification; and the newest that has passed one.
 
 *dhetcd_last_job_info{job,kind,state}*, *dhetcd_last_job_success*
 	The job that ended last, and whether it succeeded (1) or not (0).
@@ -194,11 +197,14 @@ _/etc/dhetcd/dhetcd.conf_
 	Replace a member by a new node. Details: *old*, *nodes*, *kind*.
 
 *org.dhetcd1.backup*
-	Save a snapshot of etcd's data on this host, and cancel that again. Details: *nodes* (this host), *kind*.
+	Make or verify a backup on this host, and cancel that again. Details: *nodes* (this host), *kind*.
 
 *org.dhetcd1.defrag*, *org.dhetcd1.renew*
 	Defragment the members; renew their certificates; and cancel that again. Details: *nodes* (this host), *kind*. The group _dhetcd_ has
 	neither.
+
+*org.dhetcd1.restore*
+	Give every member the data of a backup, and cancel that again. Details: *nodes* (this host), *kind*. The group _dhetcd_ does not have it.
 
 *org.dhetcd1.rescue*
 	Make this member a cluster of its own where the quorum is lost, and cancel that again. Details: *nodes* (this host), *job* (the stuck one that it
@@ -237,7 +243,7 @@ all of this), and allows two what else root alone may. Both are made by
 _/usr/lib/sysusers.d/dhetcd.conf_:
 
 The group *dhetcd*, which nobody is in at first. On the host where jobs are started its members may add, cancel, roll back,
-schedule, back up and install, with *dhetcd* and with *systemctl start dhetcd-add@*_ADDRESS_; not rescue or repair. To follow the lines of a
+schedule, back up and install, with *dhetcd* and with *systemctl start dhetcd-add@*_ADDRESS_; not restore, rescue or repair. To follow the lines of a
 job they also need to read the journal:
 
 	usermod -aG dhetcd,systemd-journal USER

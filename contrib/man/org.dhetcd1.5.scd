@@ -48,6 +48,16 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 *first-phase*, *continue* (b, false; of "renew")++
 *force* (b, false)
 
+	Of "restore", which does what *dhetcd restore* does (polkit: *org.dhetcd1.restore*):
+
+	*from-snapshot* (s): a job of this host or, for root, the absolute path of a backup++
+*job* (s): the stuck job that ends with the restore++
+*others-are-off* (b, false)
+
+	Of "verify-backup", which does what *dhetcd backup --verify* does (polkit: *org.dhetcd1.backup*):
+
+	*from-snapshot* (s): as above; by default the newest backup
+
 	Of "rescue":
 
 	*yes-i-lose-quorum* (b, false): without it the job ends as "refused", and its lines in the journal are the plan++
@@ -141,12 +151,12 @@ the three methods, and *receive_sender*, to all but the users of *dhetcd*.
 
 *org.dhetcd1.Host* has the methods of a worker. Each takes a JSON object as a string and answers with another; where it needs
 no more than a job, its ID alone will do. The bus itself refuses them to all but root and the group *dhetcd-ssh*, as whom
-other hosts log in. *Describe*, *Examine*, *Recall*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
+other hosts log in. *Describe*, *Examine*, *Recall*, *CheckRestore*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
 others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
 *ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Survey* tries this
-host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives the
-job that has locked this member its shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
-*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *ManageUnit* and *Undo* do
+host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives this
+member's shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
+*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 
 One of them is for root at a terminal, too:

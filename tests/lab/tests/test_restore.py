@@ -71,8 +71,7 @@ class Restore(RestoreCase):
         self.assertIn("Use --yes", self.run_dhetcd("restore", backup, expect=REFUSED))
         self.assertEqual(states(self.lab), before)
 
-        self.lab.exec("dh1", ["systemd-run", "-q", "-u", "watcher", "-p", "StandardOutput=file:/root/heard", CTL, "watch",
-                              "/since"])
+        self.lab.exec("dh1", ["systemd-run", "-q", "-u", "watcher", "-p", "StandardOutput=null", CTL, "watch", "/since"])
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "reset-failed"])
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "stop", "watcher"], check=False)
         with self.lab.writer() as writer:
@@ -252,9 +251,9 @@ class Export(RestoreCase):
         """Both hosts have the vendor's software again, and nothing else."""
         self.lab.etcdctl("dh1", "put", "/precious", "data")
         self.run_dhetcd("backup", f"--export={self.ARCHIVE}")
-        self.lab.all(lambda h: h.exec(["sh", "-c", "systemctl disable --now dh-etcd; rm -r /etc/etcd/dh /var/lib/etcd/dh "
-                                       "/etc/sysconfig/deephaven/etcd /etc/systemd/system/dh-etcd.service; "
-                                       "systemctl daemon-reload"]))
+        script = ("systemctl disable --now dh-etcd; rm -r /etc/etcd/dh /var/lib/etcd/dh /etc/sysconfig/deephaven/etcd "
+                  "/etc/systemd/system/dh-etcd.service; systemctl daemon-reload")
+        self.lab.all(lambda h: h.exec(["sh", "-c", script]))
         self.assertIn("has none to give it", self.restore("/root/db", expect=REFUSED))
         self.assertIn("gets the backup's", self.restore(self.ARCHIVE))
         self.assert_restored(2)
