@@ -48,7 +48,7 @@ static void set_writable(UnitProperties *p) {
 
         if (config_load(NULL, &config, NULL, NULL) >= 0 && config->backup_directory)
                 backups = format("-%s", config->backup_directory);
-        unit_property_writable(p, (char *[]){ (char *) DHETCD_STATE_DIR, backups, NULL });
+        unit_property_writable(p, (char *[]){ (char *) DHETCD_STATE_DIR, (char *) "-" UNIT_IO_DIR, backups, NULL });
 }
 
 /* The worker that waits for members that were left out is not the job's own: that has ended. */
@@ -105,7 +105,7 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
         unit_property(&p, "After", "as", 2, "network.target", "dbus.service");
         if (!streq(verb, "follow"))
                 unit_property(&p, "AddRef", "b", 1); /* kept until the daemon has seen its end */
-        unit_property_writable(&p, (char *[]){ (char *) DHETCD_STATE_DIR, (char *) "-" UNIT_IO_DIR, NULL });
+        set_writable(&p);
         return unit_properties_close(&p, ret);
 }
 
