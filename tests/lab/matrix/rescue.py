@@ -21,6 +21,7 @@ AFTER = "/schema/after-the-snapshot"
 STUCK_AT = "run.promote.after-commit"
 # Of dhetcdd: the data directory is moved aside, filled, and put back.
 MOVES = ("host.PrepareDataDirectory.", "host.FillDataDirectory.", "host.Undo.moved")
+SWAPS = "host.Restore."  # with a backup, instead of the first two
 RESCUED = "manager.rescued."  # the stuck addition ends
 
 
@@ -107,7 +108,7 @@ class Rescue(daemon.AtWork):
         return next(iter(self.shapes))
 
     def ends(self, point, fault):
-        if point.startswith(MOVES[:2]):
+        if point.startswith((*MOVES[:2], SWAPS)):
             return {"succeeded", "rolled-back"}
         return {"succeeded"} if point.startswith(RESCUED) else points.ends(point, fault, STEPS)
 
@@ -162,6 +163,7 @@ class Rescue(daemon.AtWork):
         check_restart(lab)
         lab.check_clients("dh1", complete=True)
         lab.check_packages("dh1")
+        lab.exec("dh1", ["systemctl", "stop", "dhetcd-recover.timer", f"dhetcd-watch-{job}"])  # it waits for dh2
         oracle.check_nothing_left(lab, lab.hosts[:1])
 
     def check_keys(self, found, keys):
@@ -181,11 +183,12 @@ class FromSnapshot(Rescue):
     """From the snapshot that a stuck addition saved, which ends with the rescue."""
 
     shapes = {"stuck": lambda name: Lost(name, stuck=True)}
-    own = (*MOVES, RESCUED)
+    own = (SWAPS, RESCUED)
 
     def declared(self, lab):
-        """A restored snapshot needs no force-new-cluster, which rescue-release takes away."""
-        return [p for p in super().declared(lab) if points.step_of(p) != "rescue-release"]
+        """A restored snapshot needs no force-new-cluster, which rescue-release takes away; only a restore unblocks."""
+        return [p for p in super().declared(lab)
+                if points.step_of(p) != "rescue-release" and p != "host.Restore.unblocked"]
 
     def arguments(self, lab):
         return [f"--from-snapshot={lab.job}", lab.job]

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""How long a cluster is down for a restore: with dhetcd, and with restore-by-hand."""
+
+import json
+import pathlib
+import typing
+
+from dhlab import Lab
+from dhlab.run import wait_until
+from dhlab.writer import Writer
+
+SCRIPT = pathlib.Path(__file__).resolve().parent / "restore-by-hand"
+KEY = pathlib.Path("/etc/dhetcd/ssh/id_ed25519")
+TIMEOUT = 1800
+
+
+def longest_gap(lab: Lab, argv: list[str]) -> float:
+    """Seconds for which the command keeps a client from writing. Writes are lost, as they are meant to be."""
+    with Writer(lab, rate=20) as writer:
+        lab.exec("dh1", argv, timeout=TIMEOUT)
+        written = writer.stats()["writes"]
+        wait_until("the client writes again", lambda: writer.stats()["writes"] > written, 60)
+        return writer.stats()["longest_gap"]
+
+
+def remove_old_data(lab: Lab) -> None:
+    """Each round leaves copies of the database."""
+    script = "rm -rf /var/lib/etcd/dh/*.old /var/lib/etcd/dh/*.dhetcd-* /var/lib/by-hand.snapshot; sync -f /var/lib"
+    lab.all(lambda host: host.exec(["sh", "-c", script], timeout=TIMEOUT))
+    lab.exec("dh1", ["sh", "-c", "rm -f /var/lib/dhetcd/jobs/*/etcd.snapshot"])
+
+
+def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) -> dict[str, typing.Any]:
+    """The gaps of each way, and what the worker needed."""
+    lab.write("dh1", f"/root/.ssh/{KEY.name}", lab.read("dh1", str(KEY)), 0o600)
+    lab.write("dh1", f"/root/{SCRIPT.name}", SCRIPT.read_text(), 0o755)
+    job = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup"], timeout=TIMEOUT).stdout)["job"]
+    lab.exec("dh1", ["mv", f"/var/lib/dhetcd/jobs/{job}/etcd.snapshot", "/root/snapshot"], timeout=TIMEOUT)
+
+    ways = {"by-hand": [f"/root/{SCRIPT.name}", "/root/snapshot", *(host.address for host in lab.hosts)],
+            "dhetcd": ["dhetcd", "restore", "--yes", "/root/snapshot"]}
+    found: dict[str, list[float]] = {way: [] for way in ways}
+    with usage(lab) as used:
+        for number in range(rounds):
+            for way in sorted(ways, reverse=number % 2 == 0):
+                found[way].append(longest_gap(lab, ways[way]))
+                remove_old_data(lab)
+    return {**found, "worker": used.found.get("dhetcd-worker", {})}
