@@ -80,7 +80,7 @@ journal names it.
 	Skipped after *add-early*. Where the answer is lost, the member list shows what happened. Undo: the learner is removed.
 
 *start*: "enable_dh_etcd_systemd.sh" on the new node
-	The script works on the host itself, and can write only the unit's files, in _/etc_ or _/usr/lib_, and _/etc/etcd/dh_. etcd is ready only
+	The script works on the host itself, and can write only unit files and _/etc/etcd/dh_; of unit files, those with "etcd" in their name are restored. etcd is ready only
 	once it has its data: as long as that arrives, the job waits up to *SyncTimeoutSec=*, also where the script has given up, and suspends the unit's
 	*TimeoutStartSec=*. Undo: etcd is stopped and disabled there, the
 	old files are back, and the data that it wrote is moved aside, never deleted. For that _/var/lib/etcd/dh_ stays, also where it is new.
@@ -125,7 +125,8 @@ safe. The client folders of the new nodes are not replaced: what the packager ha
 *scratch*
 	The new nodes get a config.yaml that lists only them, with a random token and an empty folder inside the data directory. This scratch cluster
 	has no data and no passwords, so no real client may reach it. It serves on port 12379 instead of 2379 if a client folder has an endpoint that is not
-	a member's, or if a node has been a member before.
+	a member's, if a node has been a member before, or if _cluster.cnf_ has hosts outside the job. Port 2379 is then tried without TLS. A firewall before
+	12379 is no problem; what it hides is listed as not tried.
 
 *start*
 	The vendor's script starts etcd on all new nodes at once.

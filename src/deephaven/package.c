@@ -14,6 +14,7 @@
 #include "package-archive.h"
 #include "package-check.h"
 #include "package-config.h"
+#include "tls/package-tls.h"
 #include "deephaven/yaml/config-yaml.h"
 
 #define CLIENT_PREFIX PACKAGE_TOP "/client/"
@@ -142,6 +143,27 @@ static int check_certificates_parse(const PackageArchive *p, char **reterr) {
         return 0;
 }
 
+static bool is_absolute_link(const PackageEntry *e) {
+        const char *target = archive_entry_symlink(e->metadata);
+
+        return target && *target == '/';
+}
+
+/* An absolute link in the server half may lead anywhere, so no link of a client may get there through it. */
+static int check_client_links(const PackageArchive *p, char **reterr) {
+        bool any_absolute = false;
+
+        for (size_t i = 0; i < p->n; i++)
+                any_absolute = any_absolute || is_absolute_link(p->entries + i);
+
+        for (const PackageEntry *e = p->entries; any_absolute && e < p->entries + p->n; e++)
+                if (package_client_file(e) && archive_entry_symlink(e->metadata) && !is_absolute_link(e) &&
+                    !package_entry_follow(p, e))
+                        return fail(reterr, -EBADMSG, "entry '%s' is a symbolic link to no file of the package",
+                                    e->path);
+        return 0;
+}
+
 int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_(package_info_freep) PackageInfo *info = calloc(1, sizeof(PackageInfo));
@@ -155,6 +177,10 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
 
         if (p->n_dropped > 0) /* package_merge() leaves none */
                 return fail(reterr, -EBADMSG, "%s: an entry is not inside " PACKAGE_TOP "/", path);
+
+        r = check_client_links(p, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", path);
 
         r = collect_configs(p, info, reterr);
         if (r < 0)

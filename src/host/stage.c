@@ -168,7 +168,7 @@ int stage_reset(const Stage *s, const char *path, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be removed: %s", copy, strerror(-r));
 
-        r = snapshot_copy_now((char *const[]){ copy + strlen(s->copies), NULL }, s->copies, reterr);
+        r = snapshot_copy_part(s->snapshot, copy + strlen(s->copies), s->copies, reterr);
         if (r < 0)
                 return r;
 

@@ -32,7 +32,7 @@ int stage_rehearse(const Call *c, StageWork work, char **reterr) _must_check_;
 /* Applies the files that an earlier step of the job prepared. Returns 0 if there are none. */
 int stage_replace(const Call *c, const char *step, char **reterr) _must_check_;
 
-/* Makes the copy of a path what the host has there, which may be nothing. Links are followed in the copies. */
+/* Makes the copy of a path what it was before the step, which may be nothing. Links are followed in the copies. */
 int stage_reset(const Stage *s, const char *path, char **reterr) _must_check_;
 
 /* Logs the files that were left alone because somebody else has changed them. */

@@ -20,7 +20,8 @@ typedef struct Try {
         char *why;
         uint64_t cluster_id, member_id; /* 0: etcd does not tell this user */
         bool learner;
-        char *scratch_url; /* where a node of a rehearsal answers for this endpoint; else NULL */
+        char *scratch_url;  /* where a node of a rehearsal answers for this endpoint; else NULL */
+        bool may_be_closed; /* that is another host, and another port than the endpoint's */
 } Try;
 
 typedef struct Folder Folder;
@@ -86,7 +87,7 @@ static void try_scratch_endpoint(Try *try) {
         try->error = etcd_status(try->client, try->scratch_url, SURVEY_TRY_USEC, &status, &try->why);
         if (try->error >= 0 && status.leader == 0)
                 try->error = fail(&try->why, -EHOSTDOWN, "the new nodes do not form a cluster: it has no leader");
-        if (is_silence(try->error) && !streq(try->scratch_url, try->url)) {
+        if (is_silence(try->error) && try->may_be_closed) {
                 try->client = etcd_client_free(try->client);
                 try->error = 0;
         }
@@ -137,6 +138,7 @@ static int find_scratch_url(const json_t *scratch, Try *try) {
             !json_has_string(json_object_get(scratch, "addresses"), address))
                 return 0;
 
+        try->may_be_closed = scratch_port != DH_ETCD_CLIENT_PORT && address_is_local(address) == 0;
         try->scratch_url = scratch_port == DH_ETCD_CLIENT_PORT ? strdup(try->url) : address_url(host, scratch_port);
         return try->scratch_url ? 0 : -ENOMEM;
 }

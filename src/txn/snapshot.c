@@ -9,6 +9,7 @@
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
+#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 #include "snapshot-internal.h"
 
@@ -229,6 +230,26 @@ int snapshot_copy(const char *path, const char *to, char **reterr) {
         _cleanup_(tree_freep) Tree *t = NULL;
 
         return load_snapshot_tree(path, &(TreeCopy){ .to = to }, &t, NULL, reterr);
+}
+
+int snapshot_copy_part(const char *path, const char *part, const char *to, char **reterr) {
+        _cleanup_free_ char *real = realpath(path, NULL), *files = NULL, *folder = NULL;
+        _cleanup_(tree_freep) Tree *t = NULL;
+        _cleanup_close_ int fd = -EBADF;
+
+        if (!real)
+                return fail(reterr, -errno, "the snapshot %s cannot be read: %s", path, strerror(errno));
+
+        files = format("%s/" SNAPSHOT_FILES, real);
+        folder = format("%s/" SNAPSHOT_FILES "%.*s", real, (int) (strrchr(part, '/') - part), part);
+        if (!files || !folder)
+                return -ENOMEM;
+
+        fd = untrusted_path_open(folder);
+        if (fd < 0)
+                return 0;
+
+        return tree_read(files, (char *const[]){ (char *) part, NULL }, &(TreeCopy){ .to = to }, &t, reterr);
 }
 
 int snapshot_copy_now(char *const *roots, const char *to, char **reterr) {

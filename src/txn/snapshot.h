@@ -43,6 +43,8 @@ int snapshot_directories(const char *path, char ***ret, char **reterr) _must_che
 
 /* Copies every root of a snapshot to TO + its path. Nothing may be there but folders on the way. */
 int snapshot_copy(const char *path, const char *to, char **reterr) _must_check_;
+/* The same for one path below a root. Nothing is copied if the snapshot has nothing there, or a link on the way. */
+int snapshot_copy_part(const char *path, const char *part, const char *to, char **reterr) _must_check_;
 int snapshot_copy_now(char *const *roots, const char *to, char **reterr) _must_check_; /* without taking one */
 
 /* Takes SNAPSHOT.made of the copies below `at`, under the paths of `roots`, or of all roots of the snapshot where that

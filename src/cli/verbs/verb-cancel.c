@@ -114,6 +114,8 @@ int verb_watch(int argc, char **argv) {
         return follow_job(json_get_string(running, "job"), 0, FOLLOW_WATCH);
 }
 
+#define RECOVER_TRIES 10U
+
 /* Runs at boot and from the timer. Any request makes the daemon recover interrupted jobs; this waits for their end. */
 static int recover_all(void) {
         _cleanup_json_ json_t *open = NULL, *jobs = json_array();
@@ -125,6 +127,10 @@ static int recover_all(void) {
 
         password_agent_open();
         k = call_manager("RecoverAll", NULL, &open);
+        for (unsigned tries = 1; k == EXIT_FAILED && args.unit && tries < RECOVER_TRIES; tries++) {
+                (void) sleep(1); /* dhetcdd may just have died, and the request can be repeated */
+                k = call_manager("RecoverAll", NULL, &open);
+        }
         /* A job that was rolled back, or refused, is no failure here: nothing is left open. */
         json_array_foreach (open, i, id) {
                 int end = follow_job(json_string_value(id), since, FOLLOW_SILENT);

@@ -14,17 +14,6 @@
 
 #define SCRIPT "enable"
 
-/* The step's own snapshot has the unit's usual files in /etc/systemd/system. Debian 11 has a /lib of its own. */
-static char *const elsewhere[] = {
-        (char *) DH_ETCD_DIR,
-        (char *) "/etc/systemd/system/default.target.wants/" DH_ETCD_UNIT,
-        (char *) "/usr/lib/systemd/system/" DH_ETCD_UNIT,
-        (char *) "/usr/lib/systemd/system/" DH_ETCD_UNIT ".d",
-        (char *) "/lib/systemd/system/" DH_ETCD_UNIT,
-        (char *) "/lib/systemd/system/" DH_ETCD_UNIT ".d",
-        NULL,
-};
-
 /* Returns a sentence on the files that etcd cannot read, or NULL. Caller frees. */
 static char *find_unreadable(const Call *c) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
@@ -56,11 +45,7 @@ static int explain_failure(const Call *c, int error, const char *why, char **ret
 
 static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
-        const Script script = { .name = SCRIPT,
-                                .argv = argv,
-                                .writable = "/etc/systemd/system",
-                                .elsewhere = elsewhere,
-                                .timed_out = &watch->stalled };
+        const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
         _cleanup_free_ char *why = NULL;
         int r;
 

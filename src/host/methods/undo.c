@@ -66,7 +66,7 @@ static int undo_files(const Call *c, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = elsewhere_end_all(c, reterr);
+        r = elsewhere_end(c, reterr);
         if (r < 0)
                 return r;
 

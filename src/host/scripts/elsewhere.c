@@ -3,12 +3,16 @@
 #include "elsewhere.h"
 
 #include <assert.h>
+#include <glob.h>
 #include <sys/stat.h>
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
+#include "bus/names.h"
+#include "disk/data-path.h"
+#include "disk/roots.h"
 #include "host/request.h"
 #include "txn/snapshot.h"
 
@@ -40,18 +44,14 @@ static int resolve_to_first_missing(const char *path, char **ret, char **reterr)
         return 0;
 }
 
-int elsewhere_add(char ***paths, const char *path, char **reterr) {
+/* No root of a snapshot may lie inside another. */
+static int add_root(char ***paths, const char *real) {
         _cleanup_strv_ char **others = NULL;
-        _cleanup_free_ char *real = NULL;
         int r;
 
-        r = resolve_to_first_missing(path, &real, reterr);
-        if (r < 0)
-                return r;
         if (strv_covers(*paths, real))
                 return 0;
 
-        /* No root of a snapshot may lie inside another. */
         STRV_FOREACH (other, *paths)
                 if (!path_is_below(*other, real) && strv_append(&others, *other) < 0)
                         return -ENOMEM;
@@ -62,6 +62,88 @@ int elsewhere_add(char ***paths, const char *path, char **reterr) {
         strv_free(*paths);
         *paths = TAKE_PTR(others);
         return 0;
+}
+
+static bool overlaps(const char *real, const char *other) {
+        _cleanup_free_ char *resolved = other ? realpath(other, NULL) : NULL;
+
+        return resolved && (streq(real, "/") || path_is_below(real, resolved) || path_is_below(resolved, real));
+}
+
+/* What etcd or dhetcd write meanwhile would count as the script's, and be undone. */
+static int check_is_no_data(const char *real, const Config *config, char **reterr) {
+        const char *const places[] = { DH_ETCD_DATA_ROOT, DH_ETCD_DATA_PARENT, DHETCD_STATE_DIR,
+                                       config->data_directory };
+        DataPlace own;
+
+        for (size_t i = 0; i < ELEMENTSOF(places); i++)
+                if (overlaps(real, places[i]))
+                        return fail(reterr, -EPERM, "WritePaths= has %s, which overlaps %s; name a narrower path", real,
+                                    places[i]);
+        if (data_place_find_own(&own, NULL) >= 0 && overlaps(real, own.path))
+                return fail(reterr, -EPERM, "WritePaths= has %s, which overlaps etcd's data; name a narrower path",
+                            real);
+        return 0;
+}
+
+int elsewhere_add(char ***paths, const char *path, const Config *config, char **reterr) {
+        _cleanup_free_ char *real = NULL;
+        int r;
+
+        r = resolve_to_first_missing(path, &real, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_is_no_data(real, config, reterr);
+        if (r < 0)
+                return r;
+
+        return add_root(paths, real);
+}
+
+/* Adds the unit files, drop-ins and links that have etcd in their name, but dh-etcd's usual ones and dhetcd's own. A link
+ * is added itself. Debian 11 has a /lib that is no link. */
+static int add_unit_files(char ***paths) {
+        static const char patterns[] = "{/etc/systemd/system{,/*},{/usr,}/lib/systemd/system}/*etcd*";
+        _cleanup_(globfree) glob_t found = {};
+
+        (void) glob(patterns, GLOB_BRACE, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+                _cleanup_free_ char *folder = folder_of(found.gl_pathv[i]), *real_folder = NULL, *real = NULL;
+                int r;
+
+                if (strstr(found.gl_pathv[i], "dhetcd") || strv_covers(host_unit_files, found.gl_pathv[i]))
+                        continue;
+
+                real_folder = folder ? realpath(folder, NULL) : NULL;
+                if (!real_folder)
+                        continue;
+
+                real = format("%s%s", real_folder, strrchr(found.gl_pathv[i], '/'));
+                r = real ? add_root(paths, real) : -ENOMEM;
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int elsewhere_add_units(char ***paths) {
+        static const char *const folders[] = { "/usr/lib/systemd/system", "/lib/systemd/system" };
+
+        /* These make the folders writable, also for the undo. */
+        for (size_t i = 0; i < ELEMENTSOF(folders); i++) {
+                _cleanup_free_ char *folder = realpath(folders[i], NULL), *unit = NULL;
+                int r;
+
+                if (!folder)
+                        continue;
+
+                unit = format("%s/" DH_ETCD_UNIT, folder);
+                r = unit ? add_root(paths, unit) : -ENOMEM;
+                if (r < 0)
+                        return r;
+        }
+        return add_unit_files(paths);
 }
 
 int elsewhere_folders(char *const *paths, char ***folders) {
@@ -82,9 +164,9 @@ static char *snapshot_path(const Call *c, const char *step) {
         return format("%s/" SNAPSHOTS_FOLDER "/%s." NOTE, c->dir, step);
 }
 
-int elsewhere_begin(const Call *c, char *const *paths, char **reterr) {
+int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr) {
         _cleanup_free_ char *path = snapshot_path(c, c->step), *made = NULL;
-        _cleanup_json_ json_t *note = json_object();
+        _cleanup_json_ json_t *note = json_pack("{so sb}", "paths", json_from_strv(paths), "units", (int) units);
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -110,12 +192,23 @@ int elsewhere_begin(const Call *c, char *const *paths, char **reterr) {
 /* What changes after this moment is somebody else's, and survives the undo. */
 static int record_result(const Call *c, const char *step, const json_t *note, char **reterr) {
         _cleanup_free_ char *path = snapshot_path(c, step);
+        const json_t *paths = json_object_get(note, "paths");
+        _cleanup_strv_ char **roots = NULL;
         int r;
 
         if (!path)
                 return -ENOMEM;
 
-        r = snapshot_take_copy(path, "", /* roots= */ NULL, reterr);
+        for (size_t i = 0; i < json_array_size(paths); i++)
+                if (strv_append(&roots, json_string_value(json_array_get(paths, i)) ?: "") < 0)
+                        return -ENOMEM;
+
+        /* Unit files that the snapshot lacks are new, and the undo removes them. */
+        r = json_is_true(json_object_get(note, "units")) ? add_unit_files(&roots) : 0;
+        if (r < 0)
+                return r;
+
+        r = snapshot_take_copy(path, "", roots, reterr);
         if (r < 0)
                 return r;
 
@@ -123,9 +216,5 @@ static int record_result(const Call *c, const char *step, const json_t *note, ch
 }
 
 int elsewhere_end(const Call *c, char **reterr) {
-        return record_result(c, c->step, NULL, reterr);
-}
-
-int elsewhere_end_all(const Call *c, char **reterr) {
         return call_each_note(c, NOTE, record_result, reterr);
 }

@@ -162,21 +162,20 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
         r = split(config->script_write_paths, &paths);
         if (r < 0)
                 return r;
-        STRV_FOREACH (path, s->elsewhere)
-                if (strv_append(&paths, *path) < 0)
-                        return -ENOMEM;
+        if (s->installs_unit && (strv_append(&paths, DH_ETCD_DIR) < 0 || elsewhere_add_units(&around->elsewhere) < 0 ||
+                                 strv_append(&around->writable, "/etc/systemd/system") < 0))
+                return -ENOMEM;
 
         STRV_FOREACH (path, paths) {
                 if (s->stage && strv_covers(s->stage->roots, *path))
                         continue;
 
-                r = elsewhere_add(&around->elsewhere, *path, reterr);
+                r = elsewhere_add(&around->elsewhere, *path, config, reterr);
                 if (r < 0)
                         return r;
         }
 
-        if (strv_append(&around->writable, LOGS) < 0 || strv_append(&around->writable, LOCKS) < 0 ||
-            (s->writable && strv_append(&around->writable, s->writable) < 0))
+        if (strv_append(&around->writable, LOGS) < 0 || strv_append(&around->writable, LOCKS) < 0)
                 return -ENOMEM;
 
         return elsewhere_folders(around->elsewhere, &around->writable);
@@ -234,7 +233,7 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
         if (r < 0)
                 return r;
 
-        return around->elsewhere ? elsewhere_begin(c, around->elsewhere, reterr) : 0;
+        return around->elsewhere ? elsewhere_begin(c, around->elsewhere, s->installs_unit, reterr) : 0;
 }
 
 /* ---- all of it ---- */

@@ -10,11 +10,10 @@
 typedef struct Script {
         const char *name; /* "generate", …: of the unit, and in messages */
         const char *const *argv;
-        const char *package;    /* the file is in its working directory, for every account; NULL: that is empty */
-        const Stage *stage;     /* it sees the copies in place of the host's configuration */
-        const char *writable;   /* a folder of the host that it may write, as its caller undoes that; may be NULL */
-        char *const *elsewhere; /* what it may change on the host itself beside WritePaths=; see elsewhere.h */
-        const bool *timed_out;  /* is set by a caller that stops the script's unit for being late; may be NULL */
+        const char *package;   /* the file is in its working directory, for every account; NULL: that is empty */
+        const Stage *stage;    /* it sees the copies in place of the host's configuration */
+        bool installs_unit;    /* it may change unit files and etcd's configuration on the host itself */
+        const bool *timed_out; /* is set by a caller that stops the script's unit for being late; may be NULL */
 } Script;
 
 /* Runs the script. Returns 0 if it succeeded. */

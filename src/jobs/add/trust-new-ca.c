@@ -10,12 +10,15 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
+#include "jobs/view/view.h"
+#include "unpack-package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 
 void lacking_done(Lacking *l) {
         certificates_done(&l->peers);
         certificates_done(&l->users);
+        certificates_done(&l->unproven);
 }
 
 static int add_missing(Certificates *list, const Certificates *wanted, const Certificates *present) {
@@ -25,10 +28,28 @@ static int add_missing(Certificates *list, const Certificates *wanted, const Cer
         return 0;
 }
 
-static int add_for_peer(Lacking *l, const PortTls *member, const Certificates *chain, const Certificates *issuers) {
-        if (chain->n == 0 || certificates_find_anchor(&member->trust, chain))
+static bool verifies_a_member(const Work *w, X509 *anchor) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_(member_tls_done) MemberTls tls = {};
+
+                if (member_tls_parse(h->facts.tls, &tls, NULL) >= 0 && certificate_verifies(anchor, &tls.peer.chain))
+                        return true;
+        }
+        return false;
+}
+
+static int add_for_peer(const Work *w, Lacking *l, const PortTls *member, const Certificates *chain,
+                        const Certificates *issuers) {
+        X509 *anchor;
+
+        if (chain->n == 0)
                 return 0;
-        return certificates_add(&l->peers, certificates_find_anchor(issuers, chain) ?: chain->items[0]);
+
+        anchor = certificates_find_anchor(&member->trust, chain);
+        if (!anchor)
+                return certificates_add(&l->peers, certificates_find_anchor(issuers, chain) ?: chain->items[0]);
+
+        return verifies_a_member(w, anchor) ? 0 : certificates_add(&l->unproven, anchor);
 }
 
 /* The layout of the package is the vendor's own, and may not show which certificate a node gets. */
@@ -38,7 +59,7 @@ static bool package_shows(const PackageTls *package, const Host *node) {
         return packed && (packed->peer.n > 0 || !packed->has_peer_certificate);
 }
 
-static int add_for_unpacked_node(Lacking *l, const MemberTls *member, const Host *node, char **reterr) {
+static int add_for_unpacked_node(const Work *w, Lacking *l, const MemberTls *member, const Host *node, char **reterr) {
         _cleanup_(member_tls_done) MemberTls tls = {};
         int r;
 
@@ -50,21 +71,21 @@ static int add_for_unpacked_node(Lacking *l, const MemberTls *member, const Host
         if (r < 0)
                 return r;
 
-        return member->peer.verifies ? add_for_peer(l, &member->peer, &tls.peer.chain, &tls.peer.trust) : 0;
+        return member->peer.verifies ? add_for_peer(w, l, &member->peer, &tls.peer.chain, &tls.peer.trust) : 0;
 }
 
-static int add_for_node(Lacking *l, const MemberTls *member, const PackageTls *package, const Host *node,
+static int add_for_node(const Work *w, Lacking *l, const MemberTls *member, const PackageTls *package, const Host *node,
                         char **reterr) {
         int r;
 
         if (!package_shows(package, node))
-                return add_for_unpacked_node(l, member, node, reterr);
+                return add_for_unpacked_node(w, l, member, node, reterr);
 
         r = member->client.verifies ? add_missing(&l->users, &package->users, &member->client.trust) : 0;
         if (r < 0 || !member->peer.verifies)
                 return r;
 
-        return add_for_peer(l, &member->peer, &package_tls_find(package, node->address)->peer, &package->peers);
+        return add_for_peer(w, l, &member->peer, &package_tls_find(package, node->address)->peer, &package->peers);
 }
 
 static int read_package(const Work *w, PackageTls *ret, char **reterr) {
@@ -83,7 +104,7 @@ static int find_lacking(Work *w, const PackageTls *package, Lacking *ret, char *
                         return fail_prefix(reterr, r, "%s", h->address);
 
                 FOREACH_HOST (node, w, HOSTS_NEW) {
-                        r = add_for_node(ret, &tls, package, node, reterr);
+                        r = add_for_node(w, ret, &tls, package, node, reterr);
                         if (r < 0)
                                 return r;
                 }
@@ -129,7 +150,10 @@ static int trust_new_ca_check(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        return lacks_any(&lacking) ? 1 : skip_step(reterr, "the CA is the one the members trust already");
+        if (lacks_any(&lacking) || lacking.unproven.n > 0)
+                return 1;
+
+        return skip_step(reterr, "the CA is the one the members trust already");
 }
 
 static bool restart_all(Work *w, const Host *h) {
@@ -152,7 +176,6 @@ static int trust_on_host(Work *w, Host *h, char **reterr) {
                            json_pack("{ss ss}", "peer_trust", peers, "client_trust", users), CALL_TIMEOUT, reterr);
 }
 
-/* The hosts remember their answers, so the step "unpack" then finds its work done. */
 static int unpack_if_needed(Work *w, char **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         int r;
@@ -162,7 +185,52 @@ static int unpack_if_needed(Work *w, char **reterr) {
                 return r;
 
         work_progress(w, "the package does not show the new nodes' certificates, so it is unpacked there first");
-        return step_unpack.apply(w, reterr);
+        return unpack_early(w, reterr);
+}
+
+/* Returns 1 if every member accepts the node's certificate in a handshake, else 0. */
+static int members_accept(Work *w, Host *node, char **reterr) {
+        _cleanup_(view_survey_done) ViewSurvey survey = {};
+        json_t *peers = json_array(), *answer;
+        size_t accepted = 0;
+        int r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                (void) json_array_append_new(peers, json_pack("{ss sb}", "url", h->peer_url, "tls", 1));
+
+        r = host_survey(node->client, json_pack("{so}", "peers", peers), &answer, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_survey_read(answer, &survey);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < survey.n_peers; i++)
+                accepted += !survey.peers[i].error;
+        return accepted == work_members(w);
+}
+
+/* The members' files have the CA, but a running etcd trusts what they had at its start. */
+static int restart_if_refused(Work *w, char **reterr) {
+        int r;
+
+        r = unpack_early(w, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (node, w, HOSTS_NEW) {
+                r = members_accept(w, node, reterr);
+                if (r < 0)
+                        return r;
+                if (r > 0)
+                        continue;
+
+                work_progress(w, "the members' files have the CA, but a running member refuses %s: they are restarted",
+                              node->address);
+                return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
+        }
+        return 0;
 }
 
 static int trust_new_ca_apply(void *world, char **reterr) {
@@ -175,8 +243,10 @@ static int trust_new_ca_apply(void *world, char **reterr) {
                 return r;
 
         r = members_find_lacking(w, &lacking, reterr);
-        if (r < 0 || !lacks_any(&lacking))
+        if (r < 0)
                 return r;
+        if (!lacks_any(&lacking))
+                return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
 
         r = on_hosts(w, is_member, trust_on_host, reterr);
         if (r < 0)

@@ -7,6 +7,8 @@
 /* The certificates that any of the members lacks to accept the new nodes as peers, and their clients. */
 typedef struct Lacking {
         Certificates peers, users;
+        Certificates
+                unproven; /* in a member's file, but no peer depends on them: its running etcd may not have read them */
 } Lacking;
 
 void lacking_done(Lacking *l);

@@ -6,6 +6,8 @@
  * changed there after the promotion is tried on copies now, so that a host on which it cannot be done is found while
  * the job can go back. */
 
+#include "unpack-package.h"
+
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/steps/finish.h"
@@ -15,6 +17,8 @@
 #include "jobs/steps/steps.h"
 #include "shared-settings.h"
 #include "deephaven/package.h"
+
+#define UNPACKED_EARLY "unpacked-early" /* a note in the log */
 
 static int deliver(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *path = work_package_path(w), *data = NULL;
@@ -107,6 +111,8 @@ static int unpack_apply(void *world, char **reterr) {
         const Host *source = settings_source(w);
         int r;
 
+        if (txn_recall(w->transaction, UNPACKED_EARLY))
+                return 0;
         if (!source)
                 return fail(reterr, -EUCLEAN, "no member's %s can be read; see: dhetcd doctor", DH_ETCD_CONFIG);
         json_decref(TAKE_PTR(w->shared_settings));
@@ -119,6 +125,19 @@ static int unpack_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
         return on_hosts(world, is_new, check_new, reterr);
+}
+
+int unpack_early(Work *w, char **reterr) {
+        int r;
+
+        if (work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY))
+                return 0;
+
+        r = unpack_apply(w, reterr);
+        if (r < 0)
+                return r;
+
+        return txn_remember(w->transaction, UNPACKED_EARLY, json_true(), reterr);
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {

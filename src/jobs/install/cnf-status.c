@@ -49,12 +49,19 @@ static bool decides_about(const json_t *job, const char *address) {
         return kind >= 0 && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address);
 }
 
-static bool has_removed(const json_t *job, const char *address) {
-        return removes(job, address) && streq(json_get_string(job, "state"), "succeeded");
+static bool shows_member(const json_t *job, const char *address) {
+        JobKind kind = job_kind_from_string(json_get_string(job, "kind"));
+        const char *state = json_get_string(job, "state");
+
+        if (!streq(state, "succeeded") && !streq(state, "failed") && !json_get_string(job, "why_revert"))
+                return false;
+
+        return removes(job, address) ||
+               (kind >= 0 && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address));
 }
 
-bool address_was_removed(const char *address) {
-        _cleanup_json_ json_t *job = newest_job(has_removed, address);
+bool address_was_member(const char *address) {
+        _cleanup_json_ json_t *job = newest_job(shows_member, address);
 
         return job;
 }

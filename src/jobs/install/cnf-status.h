@@ -40,5 +40,5 @@ char *find_installer_dir(void);
 /* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
 char *cnf_command(const char *verb, const char *dir, char *const *hosts);
 
-/* Returns whether a job of this host has ever taken that node out of the cluster. */
-bool address_was_removed(const char *address);
+/* Returns whether a job of this host has ever made that node a member, or removed it. */
+bool address_was_member(const char *address);

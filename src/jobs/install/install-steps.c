@@ -19,6 +19,38 @@
 
 /* ---- cluster.cnf ---- */
 
+/* The installer may know a host by another of its addresses than etcd will use. Stores the address by which cluster.cnf
+ * knows the host, or else the given one. A host that does not answer may not have dhetcd yet. */
+static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, char ret[static ADDRESS_MAX]) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        (void) snprintf(ret, ADDRESS_MAX, "%s", address);
+        if (cnf_nodes_find(nodes, address))
+                return 0;
+
+        r = host_client_new(address, /* local= */ false, &ssh, w->cancel_fd, &client);
+        if (r < 0)
+                return r;
+
+        r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
+        if (r < 0)
+                return r == -ECANCELED ? r : 0;
+
+        for (size_t i = 0; i < json_array_size(facts.addresses); i++) {
+                const char *other = json_string_value(json_array_get(facts.addresses, i)) ?: "";
+
+                /* Many hosts have the same address on a bridge for containers. */
+                if (address_check(other) >= 0 && address_is_local(other) == 0 && cnf_nodes_find(nodes, other)) {
+                        strcpy(ret, other);
+                        break;
+                }
+        }
+        return 0;
+}
+
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
         const char *dir = w->request->install.dir;
@@ -37,21 +69,26 @@ static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        STRV_FOREACH (address, w->request->nodes) {
-                const CnfAddition addition = { .hosts = (char *[]){ *address, NULL },
-                                               .resolver = &cnf_system_resolver };
-                const CnfNode *node = cnf_nodes_find(nodes, *address);
+        STRV_FOREACH (named, w->request->nodes) {
+                char address[ADDRESS_MAX];
+                const CnfAddition addition = { .hosts = (char *[]){ address, NULL }, .resolver = &cnf_system_resolver };
                 _cleanup_free_ char *edited = NULL, *why = NULL;
+                const CnfNode *node;
 
+                r = address_in_cnf(w, nodes, *named, address);
+                if (r < 0)
+                        return r;
+
+                node = cnf_nodes_find(nodes, address);
                 if (node && node->etcd)
                         continue;
                 r = cluster_cnf_add(cnf, &addition, &edited, &why);
                 if (r == -ENXIO)
                         return fail(reterr, r, "%s: %s: dhetcd cnf add --installer-dir='%s' NAME=%s", path,
-                                    error_text(why, r), dir, *address);
+                                    error_text(why, r), dir, address);
                 if (r < 0)
-                        return fail(reterr, r, "%s cannot be added to %s: %s", *address, path, error_text(why, r));
-                r = strv_append(&missing, *address);
+                        return fail(reterr, r, "%s cannot be added to %s: %s", address, path, error_text(why, r));
+                r = strv_append(&missing, address);
                 if (r < 0)
                         return r;
         }

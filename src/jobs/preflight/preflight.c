@@ -108,7 +108,7 @@ static bool a_listener_refused(const View *v) {
         return false;
 }
 
-static int examine_paths_and_data(Work *w, View *v, SurveyFlags flags) {
+int preflight_survey(Work *w, SurveyFlags flags, View *v) {
         int r;
 
         r = view_gather_survey(w, flags, v);
@@ -116,13 +116,9 @@ static int examine_paths_and_data(Work *w, View *v, SurveyFlags flags) {
                 return r;
 
         /* On a busy host the listener may have started too late, or ended too early. */
-        if (a_listener_refused(v) && judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "node-unreachable")) {
-                r = view_gather_survey(w, flags, v);
-                if (r < 0)
-                        return r;
-        }
-
-        return view_compare_data(w, v);
+        if (a_listener_refused(v) && judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "node-unreachable"))
+                return view_gather_survey(w, flags, v);
+        return 0;
 }
 
 static int gather(Work *w, View *v, bool all, char **reterr) {
@@ -160,7 +156,11 @@ static int gather(Work *w, View *v, bool all, char **reterr) {
         if (r < 0)
                 return r;
 
-        return examine_paths_and_data(w, v, SURVEY_NEW_NODES | (all ? SURVEY_LINK_SPEED : 0));
+        r = preflight_survey(w, SURVEY_NEW_NODES | (all ? SURVEY_LINK_SPEED : 0), v);
+        if (r < 0)
+                return r;
+
+        return view_compare_data(w, v);
 }
 
 int preflight_gather_all(Work *w, View *v, char **reterr) {

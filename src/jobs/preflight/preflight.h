@@ -2,13 +2,16 @@
 #pragma once
 
 #include "jobs/core/work.h"
-#include "jobs/view/view.h"
+#include "jobs/view/gather.h"
 
 /* Runs the preflight without saving the plan. Fills in the roster, which must be empty. */
 int preflight_probe(Work *w, char **reterr) _must_check_;
 
 /* Fills in the roster and gathers the whole view, with the speed of the links, but leaves the checks to the caller. */
 int preflight_gather_all(Work *w, View *v, char **reterr) _must_check_;
+
+/* As view_gather_survey(), and once more if a listener on a new node was not there in time. */
+int preflight_survey(Work *w, SurveyFlags flags, View *v) _must_check_;
 
 /* ---- preflight-wait.c ----
  * Another job may be about to change the cluster and invalidate the plan. These wait for it, and return -EBUSY if

@@ -2,9 +2,12 @@
 
 #include "estimate.h"
 
+#include <inttypes.h>
+
 #include "basic/error.h"
 #include "jobs/forecast.h"
 #include "jobs/steps/steps.h"
+#include "problems.h"
 
 /* Notes in the log. */
 #define MEASURED "measured" /* { STEP: microseconds } */
@@ -68,27 +71,34 @@ static void add_step(const Work *w, const json_t *step, bool restarts, Estimate 
         e->restarts += restarted;
 }
 
-static void add_transfer(Work *w, Estimate *e) {
+/* Returns how long one new node needs for etcd's data; 0 if the speed is not known. */
+static uint64_t transfer_usec(const Work *w) {
+        double rate = (double) json_integer_value(txn_recall(w->transaction, RATE));
+
+        return rate > 0 ? (uint64_t) ((double) w->db_size / rate * (double) USEC_PER_SEC) + 1 : 0;
+}
+
+int estimate_check_transfer(Work *w, char **reterr) {
         double rate = (double) json_integer_value(txn_recall(w->transaction, RATE)), size = (double) w->db_size;
-        uint64_t usec;
+        uint64_t usec = transfer_usec(w);
+        _cleanup_free_ char *text = NULL;
         char span[32];
 
-        if (rate <= 0) {
-                work_event(w, EVENT_REHEARSAL_UNTRIED, LOG_WARNING, NULL,
-                           "Not tried: the speed of the link, so the time to transfer %.1f MiB is not in the estimate",
-                           size / MIB);
-                return;
+        if (usec == 0) {
+                problems_log_untried(w, "the speed of the link, so the transfer of etcd's data is not in the estimate");
+                return 0;
         }
 
-        usec = (uint64_t) (size / rate * (double) USEC_PER_SEC);
-        e->usec += usec * strv_length(w->request->nodes);
         span_to_string(usec, span);
         work_progress(w, "the link carries %.1f MiB/s, so each new node needs about %s for etcd's %.1f MiB", rate / MIB,
                       span, size / MIB);
-        if (usec > w->config->sync_timeout_usec)
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                           "That is longer than SyncTimeoutSec= allows. Raise it in the section [job] of "
-                           "/etc/dhetcd/dhetcd.conf");
+        if (usec <= w->config->sync_timeout_usec + w->config->step_timeout_usec)
+                return 0;
+
+        text = format("A new node would time out, since it needs about %s for its data. Set SyncTimeoutSec=%" PRIu64
+                      " in the section [job] of /etc/dhetcd/dhetcd.conf",
+                      span, 2 * usec / USEC_PER_SEC);
+        return text ? problems_add(w, text, reterr) : -ENOMEM;
 }
 
 static char *describe_outage(const Estimate *e) {
@@ -116,7 +126,7 @@ int estimate_report(Work *w, bool restarts, char **reterr) {
 
         json_array_foreach (json_object_get(forecast, "steps"), i, step)
                 add_step(w, step, restarts, &e);
-        add_transfer(w, &e);
+        e.usec += transfer_usec(w) * strv_length(w->request->nodes);
 
         outage = describe_outage(&e);
         if (!outage)

@@ -52,9 +52,8 @@ static int choose_port(Work *w, View *v, char **reterr) {
         if (r < 0 || port == DH_ETCD_CLIENT_PORT)
                 return r;
 
-        work_progress(w, "a client may know a new node's address already, so the scratch cluster will serve on port %u",
-                      port);
-        return view_gather_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
+        work_progress(w, "the scratch cluster will serve on port %u, where no client looks for etcd", port);
+        return preflight_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
 }
 
 static int try_preflight(Work *w, char **reterr) {
@@ -194,7 +193,15 @@ static int try_gate(Work *w, bool *ret_restarts, char **reterr) {
         _cleanup_free_ char *peer_trust = NULL;
         int r;
 
+        r = estimate_check_transfer(w, reterr);
+        if (r < 0)
+                return r;
+
         r = members_find_lacking(w, &lacking, reterr);
+        if (r < 0)
+                return r;
+
+        r = certificates_add_all(&lacking.peers, &lacking.unproven);
         if (r < 0)
                 return r;
 

@@ -66,6 +66,10 @@ static int add_problem(Work *w, const char *host, const char *text, bool preflig
         return txn_remember(w->transaction, PROBLEMS, TAKE_PTR(problems), reterr);
 }
 
+int problems_add(Work *w, const char *text, char **reterr) {
+        return add_problem(w, NULL, text, /* preflight= */ false, _TRIAL_END, reterr);
+}
+
 /* That the ports of a host are closed is no further problem if the host is off. */
 static bool is_consequence(const View *v, const Finding *f) {
         const ViewHost *h = view_host(v, f->host);

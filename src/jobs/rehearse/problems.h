@@ -20,6 +20,9 @@ typedef enum Trial {
 /* Logs the findings that would stop an addition as problems, and new ones of the others as warnings. */
 int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, char **reterr) _must_check_;
 
+/* Logs a problem that prevents no trial. */
+int problems_add(Work *w, const char *text, char **reterr) _must_check_;
+
 /* Returns whether any of the findings would stop an addition, and is new since the preflight. */
 bool problems_would_grow(const Findings *findings, Moment moment);
 

@@ -44,17 +44,49 @@ static bool clients_know_only_members(const View *v, const ViewHost *h) {
         return true;
 }
 
+/* Processes that are running may still list a former member, whatever their files say. */
+static bool may_have_been_member(const Host *node) {
+        const char *name;
+        json_t *place;
+
+        json_object_foreach ((json_t *) node->facts.data_directories, name, place)
+                if (streq(json_get_string(place, "state"), "in-use"))
+                        return true;
+
+        return node->facts.has_config || address_was_member(node->address);
+}
+
+static bool is_host_of_job(const Work *w, const CnfNode *node) {
+        STRV_FOREACH (address, node->addresses)
+                if (work_find_host(w, *address))
+                        return true;
+        return false;
+}
+
+/* Nobody has seen the client folders of the installation's other hosts. */
+static bool job_has_all_hosts(const Work *w) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+
+        if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 || cluster_cnf_nodes(cnf, &cnf_system_resolver, &nodes) < 0)
+                return false;
+
+        for (size_t i = 0; i < nodes->n; i++)
+                if (!is_host_of_job(w, nodes->items + i))
+                        return false;
+        return true;
+}
+
 uint16_t scratch_choose_port(const Work *w, const View *v) {
         FOREACH_VIEW_HOST (h, v)
                 if (!clients_know_only_members(v, h))
                         return OTHER_CLIENT_PORT;
 
-        /* Hosts outside the job may still list a former member. */
         FOREACH_HOST (node, w, HOSTS_NEW)
-                if (node->facts.has_config || address_was_removed(node->address))
+                if (may_have_been_member(node))
                         return OTHER_CLIENT_PORT;
 
-        return DH_ETCD_CLIENT_PORT;
+        return job_has_all_hosts(w) ? DH_ETCD_CLIENT_PORT : OTHER_CLIENT_PORT;
 }
 
 /* ---- the configuration ---- */

@@ -8,7 +8,7 @@
 #include "jobs/view/view.h"
 
 /* The scratch cluster has no data and no passwords, so no client of the real cluster may get to it. Returns etcd's usual
- * client port only if no client is known, or likely, to look for etcd on a new node. The view has the preflight's survey. */
+ * client port only if it is certain that no client looks for etcd on a new node. The view has the preflight's survey. */
 uint16_t scratch_choose_port(const Work *w, const View *v);
 
 /* Edits config.yaml on the new nodes, after "unpack". */

@@ -56,6 +56,8 @@ before $ENABLE '^cat >' 'chown -R "etcd:$DH_ADMIN_GROUP" "$ETC_DH"'
 
 UNIT_IN_USR_LIB = r"""
 sed -i 's|>/etc/systemd/system/|>/usr/lib/systemd/system/|' $ENABLE
+before $ENABLE '^systemctl daemon-reload' 'ln -sf /dev/null /etc/systemd/system/etcd2.service
+printf "[Timer]\nOnCalendar=weekly\n" >/etc/systemd/system/dh-etcd-defrag.timer'
 """
 
 UNIT_LINKED_FROM_THE_TREE = r"""

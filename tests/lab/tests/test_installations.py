@@ -108,6 +108,9 @@ class Scripts(InstallationCase):
         self.works("mkdir -p /var/opt/deephaven; echo old >/var/opt/deephaven/history", advice=True, rehearse=True)
         self.assertEqual(self.everywhere("cat /var/opt/deephaven/history"), ["old\n", "old\n"])
 
+        self.sh("dh1", "sed -i 's|=.*|=/var/lib|' /etc/dhetcd/dhetcd.conf.d/write-paths.conf")
+        self.assertIn("which overlaps /var/lib/etcd", self.add(address(2), expect=ROLLED_BACK))
+
 
 class OwnersAndSettings(InstallationCase):
     def test_admin_has_other_ids(self):

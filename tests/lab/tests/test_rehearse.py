@@ -183,6 +183,19 @@ class Verdicts(RehearseCase):
         self.rehearse(address(2), options=["--move-data-aside"])
 
 
+class RehearseBesideOperator(RehearseCase):
+    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+
+    def test_a_member_that_is_started_meanwhile_stays(self):
+        self.sh("dh3", "systemctl stop dh-etcd")
+        mend = At(self, "run.unpack.before-intent", lambda: self.sh("dh3", "systemctl start dh-etcd"))
+        done = self.dhetcd("rehearse", address(4))
+        mend.done()
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertIn(f"member {address(3)} is not healthy", done.stdout)
+        self.assertEqual(self.sh("dh3", "systemctl is-active dh-etcd"), "active\n")
+
+
 class RehearseTrust(RehearseCase):
     """Three members, with the shapes of trust in which a rehearsal differs most from the addition."""
 

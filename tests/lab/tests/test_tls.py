@@ -207,8 +207,40 @@ class SiteFiles(OwnLabCase):
         self.assert_all_work("dh1", "dh3")
 
 
+class RunningTrust(OwnLabCase):
+    def test_ca_in_the_file_only(self):
+        """The generator's CA was added to the member's file by hand. Only a handshake tells if etcd has read it."""
+        self.up(3, 1, ca="new")
+        self.sh("dh1", f"""cp -p {SYSCONFIG}/dh_etcd_config.tgz /root
+            /usr/illumon/latest/install/etcd/config_generator.sh --self-signed --servers {address(1)}
+            cp -p /root/dh_etcd_config.tgz {SYSCONFIG}; cat {SYSCONFIG}/ca/ca.crt >>{SSL}/ca.crt""")
+        self.lab.set_switch("dh1", ca="same")
+        self.assertIn("a running member refuses", self.add(address(2)))
+        self.job_succeeds("rollback", "--yes", self.newest_job()["job"])
+
+        started = self.etcd_started("dh1")
+        self.add(address(3))
+        self.assertEqual(self.etcd_started("dh1"), started)
+
+
+CONFIG = "/etc/etcd/dh/latest/config.yaml"
+# What sites do by hand to their first member; none of it keeps a client from working.
+ODDITIES = {
+    "jwt": f"""openssl genrsa -out {SSL}/jwt.key 2048; openssl rsa -in {SSL}/jwt.key -pubout -out {SSL}/jwt.pub
+        chown etcd {SSL}/jwt.*
+        echo auth-token: jwt,pub-key={SSL}/jwt.pub,priv-key={SSL}/jwt.key,sign-method=RS256 >>{CONFIG}""",
+    "tls-min-version": f"echo tls-min-version: TLS1.3 >>{CONFIG}",
+    "not-strict": f"sed -i 's/^strict-reconfig-check:.*/strict-reconfig-check: false/' {CONFIG}",
+    "no-last-newline": f"""for f in {CLIENTS}/*/endpoints; do t=$(cat $f); printf %s "$t" >$f; done""",
+    "own-folder": f"cp -a {CLIENTS}/schema-ro {CLIENTS}/reports",
+    "stray-files": f"mkdir {CLIENTS}/empty; echo note >{CLIENTS}/README",
+    "second-ca": f"""openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=other -keyout /dev/null -out /root/other.crt
+        for f in {CLIENTS}/schema/cacert*; do cat /root/other.crt >>$f; done""",
+}
+
+
 class Drawn(OwnLabCase):
-    """A combination of all switches, drawn by $DHETCD_SEED, or else by the commit's seed."""
+    """A combination of all switches and oddities, drawn by $DHETCD_SEED, or else by the commit's seed."""
 
     seconds = 150
     FIXED = ("authority", "writes", "root_client")  # other values are refused, or need a setting
@@ -218,10 +250,13 @@ class Drawn(OwnLabCase):
         seed = int(os.environ.get("DHETCD_SEED") or run.run([str(LAB.parent / "seed")]).stdout)
         draw = random.Random(seed)
         chosen = {name: draw.choice(one[0]) for name, one in switches.SWITCHES.items() if name not in self.FIXED}
-        print(f"seed {seed}: {chosen}", flush=True)
+        oddities = [name for name in ODDITIES if draw.random() < 0.5]
+        print(f"seed {seed}: {chosen} {oddities}", flush=True)
         for_new_nodes = {name: chosen.pop(name) for name in self.NOT_FOR_THE_FIRST}
         self.up(5, 1, **chosen)
         self.lab.set_switch(None, **for_new_nodes)
+        self.sh("dh1", "\n".join([*(ODDITIES[name] for name in oddities), "systemctl restart dh-etcd"]))
+        self.lab.wait_healthy(1)
         old, gone = draw.sample((2, 3, 4), 2)
         left = [f"dh{n}" for n in (1, 2, 3, 4, 5) if n not in (old, gone)]
 

@@ -1,0 +1,7 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "jobs/core/work.h"
+
+/* Does the work of the step "unpack" now, unless it is done. That step then has nothing left to do. */
+int unpack_early(Work *w, char **reterr) _must_check_;

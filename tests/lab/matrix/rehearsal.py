@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""dhetcd rehearse of two nodes beside one member, with a new CA. However it ends, every host is as before, to the last
+folder: its scratch data is deleted."""
+
+from dhlab import fingerprint
+from dhlab.writer import Writer
+
+from . import faults, jobs, oracle, points
+from .bench import Bench, Site
+
+STEPS = points.Steps("preflight", "lock", "generate", "")  # it has no point of no return
+
+
+class Rehearsal:
+    faults, uses_up = faults.FAULTS, False
+    shapes = {"rehearsal": lambda name: Site(name, faults.ADDING, 3, ca="new", adds=2)}
+    reach, bring_back = staticmethod(jobs.reach), staticmethod(jobs.bring_back)
+
+    @staticmethod
+    def shape(point: str, new_ca: bool = False) -> str:
+        return "rehearsal"
+
+    @staticmethod
+    def declared(lab: Site) -> list[str]:
+        """Nothing is done again by a recovery, which always goes back."""
+        return [p for p in points.declared(lab, "rehearse") if points.phase_of(p) in ("run", "undo", "recover",
+                                                                                      "recover-undo")]
+
+    @staticmethod
+    def ends(point: str, fault: str) -> set[str]:
+        return points.ends(point, fault, STEPS)
+
+    @staticmethod
+    def roles(point: str) -> tuple[str]:
+        return ("",)
+
+    @staticmethod
+    def writer(lab: Site) -> Writer:
+        return lab.writer(rate=5)
+
+    @staticmethod
+    def unpave(lab: Site, point: str) -> None:
+        lab.fix(lab.roles.new, points.SCRIPT)
+
+    @staticmethod
+    def begin(lab: Site, point: str, fault: str) -> str:
+        recovers = points.phase_of(point).startswith("recover")
+        jobs.arm_for(lab, ["run.gate.after-intent kill"] if recovers else [], point, fault)
+        points.pave(lab, point)
+        done = lab.exec(lab.roles.job, ["dhetcd", "rehearse", "--no-block", *(h.address for h in lab.added)])
+        return done.stdout.split()[-1]
+
+    @staticmethod
+    def check(bench: Bench, job: str, writer: Writer, point: str, fault: str) -> str:
+        lab, before = bench.lab, bench.before
+        state = oracle.check_end(lab, job, revert=False, may_be_retold=fault in ("kill-daemon", "power-job"))
+        oracle.check_unchanged(lab, before)
+        for name, now in oracle.states(lab).items():
+            left = fingerprint.diff(before.hosts[name], now)
+            oracle.need(not left, f"{name}: left behind: " + "; ".join(left))
+        oracle.check_told(lab, job, state)
+        oracle.check_host_records(lab, job, "rolled-back")
+        oracle.check_listeners(lab, before, added=False)
+        oracle.check_data(lab, before, writer, 1, fault)
+        oracle.check_nothing_left(lab)
+        oracle.check_recovered(lab, job, state)
+        return state
