@@ -4,10 +4,12 @@
  * and logged. */
 
 #include "basic/error.h"
+#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
+#include "disk/lock-file.h"
 #include "disk/roots.h"
 #include "host/maintain/defrag.h"
 #include "host/places.h"
@@ -160,6 +162,28 @@ static int check_restored(const Call *c, const json_t *before, bool data_was_mov
         return fail(reterr, -EUCLEAN, "this host is not as it was: %s", json_string_value(json_array_get(list, 0)));
 }
 
+static bool is_rehearsal(const Call *c) {
+        _cleanup_json_ json_t *plan = host_plan_read(c->job);
+
+        return job_kind_from_string(json_get_string(json_object_get(plan, "job"), "kind")) == JOB_REHEARSE;
+}
+
+/* A rehearsal touches etcd only on a host whose data directory it has prepared. Elsewhere an operator may start or stop a
+ * member meanwhile, which must last. */
+static int undo_files_only(const Call *c, char **reterr) {
+        int changed, r;
+
+        changed = undo_files(c, reterr);
+        if (changed < 0)
+                return changed;
+
+        r = call_forget_notes(c, reterr);
+        if (r < 0)
+                return r;
+
+        return changed > 0;
+}
+
 /* 1: something was changed. */
 static int undo_since(const Call *c, const char *first, char **reterr) {
         _cleanup_json_ json_t *before = NULL;
@@ -168,6 +192,9 @@ static int undo_since(const Call *c, const char *first, char **reterr) {
         moved = places_any_prepared(c, reterr);
         if (moved < 0)
                 return moved;
+        if (moved == 0 && is_rehearsal(c))
+                return undo_files_only(c, reterr);
+
         r = read_snapshot_note(first, &before, reterr);
         if (r < 0)
                 return r;
