@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Hardened hosts, as far as containers can be: tests/lab/vm-tests has SELinux and the kernel's settings. And what is
+said when a unit or a login fails."""
+
+import contextlib
+import json
+import unittest
+
+from support import REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
+from hardening import INSTALLER, harden
+
+USERS = "/usr/illumon/latest/bin/dh_users"
+SITE = "/etc/sysconfig/deephaven/site"
+SECRET = "canary-51d0"
+
+
+class HardenedCase(LabCase):
+    def said(self, *argv, expect, host="dh1"):
+        done = self.dhetcd(*argv, host=host)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def sh(self, host, script):
+        return self.lab.exec(host, ["sh", "-ec", script]).stdout
+
+
+class Hardened(HardenedCase):
+    seconds = 25
+    lab_options = {"hosts": 2, "members": 1, "keys": 100}
+
+    @classmethod
+    def new_lab(cls):
+        super().new_lab()
+        harden(cls.lab)
+
+    def login(self, user, command):
+        """With the umask that PAM gives the account."""
+        done = self.lab.exec("dh1", ["su", "-", user, "-c", f"umask; {command}"], check=False, timeout=300)
+        self.assertEqual((done.returncode, done.stdout[:5]), (SUCCEEDED, "0027\n"), done.stdout + done.stderr)
+        return done.stdout[5:]
+
+    def test_1_pam_refuses_the_login(self):
+        for change, reason in (("-E 1", "account has expired"), ("-d 0", "Password change required")):
+            with self.subTest(change=change):
+                self.sh("dh2", f"chage {change} deploy")
+                said = self.said("plan", address(2), expect=REFUSED)
+                self.sh("dh2", "chage -E -1 -d -1 deploy")
+                self.assertIn(reason, said)
+                self.assertNotIn("authorized use", said)
+
+    def test_2_add_and_roll_back(self):
+        before, list_before = states(self.lab), members(self.lab)
+        self.login("alice", f"dhetcd add {address(2)}")
+        self.lab.check_clients(complete=True)
+        self.login("root", f"dhetcd rollback --yes {self.newest_job()['job']}")
+        self.assert_unchanged(before, list_before)
+
+    def test_3_grow(self):
+        self.login("root", f"dhetcd grow --installer-dir={INSTALLER} {address(2)}")
+        self.assert_voters(2)
+        self.lab.check_clients(complete=True)
+        found = json.loads(self.login("alice", "dhetcd --json=short doctor"))
+        self.assertEqual([f for f in found if f["severity"] != "note"], [])
+        for host in ("dh1", "dh2"):
+            self.assertEqual(self.sh(host, "ls -A /run/dhetcd"), "")
+
+
+class ClosedUsers(HardenedCase):
+    """dh_users, or a file that it reads, is closed to other accounts."""
+
+    seconds, independent = 6, True
+    lab_options = {"hosts": 1, "members": 1, "keys": 10}
+
+    def setUp(self):
+        self.sh("dh1", f"rm -rf {SITE}; chown root: {USERS}")
+
+    def ask(self, text, mode=0o644):
+        """Returns the user that the host names, or its error."""
+        self.lab.write("dh1", USERS, text + "\n", mode)
+        return self.answer()
+
+    def answer(self):
+        self.sh("dh1", "systemctl stop dhetcdd")
+        done = self.lab.exec("dh1", ["busctl", "--json=short", "call", "org.dhetcd1", "/org/dhetcd1",
+                                     "org.dhetcd1.Host", "AdminUser", "s", "{}"], check=False)
+        return json.loads(json.loads(done.stdout)["data"][0])["user"] if done.returncode == 0 else done.stderr
+
+    def private_units(self):
+        return self.sh("dh1", "journalctl --sync; journalctl -q -o cat _PID=1").count("Starting dhetcd-users-private-")
+
+    def test_rights_only_where_needed(self):
+        before = self.private_units()
+        self.assertEqual(self.ask("[ -f /etc/none ] || DH_ADMIN_USER=daemon"), "daemon")
+        self.assertEqual(self.private_units(), before)
+        self.assertEqual(self.ask("DH_ADMIN_USER=daemon", 0o600), "daemon")
+        self.assertEqual(self.private_units(), before + 1)
+
+    def test_no_default_in_place_of_a_closed_file(self):
+        self.sh("dh1", f"install -d -o irisadmin -m 750 {SITE}; echo DH_ADMIN_USER=daemon >{SITE}/users.sh")
+        for reads in (f". {SITE}/users.sh", f"[ -r {SITE}/users.sh ] && . {SITE}/users.sh",
+                      f'for f in {SITE}/*.sh; do [ -f "$f" ] && . "$f"; done', f"cd {SITE} && . ./users.sh",
+                      f'read -r line <{SITE}/users.sh; eval "$line"'):
+            with self.subTest(reads=reads):
+                self.assertEqual(self.ask(f"DH_ADMIN_USER=irisadmin\n{reads}"), "daemon")
+
+    def test_secrets_are_hidden(self):
+        secrets = ["/etc/dhetcd/ssh/canary", "/var/lib/dhetcd/canary", "/run/dhetcd/canary", "/root/canary",
+                   "/etc/ssh/canary", "/etc/etcd/dh/latest/canary", "/var/lib/etcd/dh/canary", "/etc/shadow-",
+                   "/etc/sysconfig/deephaven/etcd/client/root/canary", "/opt/identity"]
+        for path in (*secrets, f"{SITE}/open"):
+            self.lab.write("dh1", path, SECRET, 0o600)
+        self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/60-key.conf", "[ssh]\nIdentityFile=/opt/identity\n")
+        self.addCleanup(self.sh, "dh1", "rm /etc/dhetcd/dhetcd.conf.d/60-key.conf")
+
+        def finds(*paths):
+            return self.ask(f"DH_ADMIN_USER=daemon; grep -qs {SECRET} {' '.join(paths)} && DH_ADMIN_USER=bin", 0o600)
+
+        self.assertEqual(finds(f"{SITE}/open"), "bin")
+        self.assertEqual(finds(*secrets), "daemon")
+        said = self.ask(f"DH_ADMIN_USER=$(cat {SITE}/open)")
+        self.assertIn("is not known on this host", said)
+        self.assertNotIn(SECRET, said)
+
+    def test_true_causes(self):
+        self.lab.write("dh1", "/var/lib/site.sh", "DH_ADMIN_USER=daemon\n", 0o600)
+        self.assertIn("without /var/lib/site.sh, which dhetcd hides", self.ask(". /var/lib/site.sh"))
+        self.assertIn("sets no DH_ADMIN_USER that is the name of a user", self.ask("echo broken >&2; exit 1"))
+
+        before = self.private_units()
+        self.lab.write("dh1", USERS, "DH_ADMIN_USER=daemon\n", 0o600)
+        self.sh("dh1", f"chown irisadmin: {USERS}")
+        said = self.answer()
+        self.assertIn(f"reading {USERS} takes root's rights", said)
+        self.assertIn("belongs to the user", said)
+        self.assertEqual(self.private_units(), before)
+
+
+class FailingUnits(HardenedCase):
+    """systemd cannot set a unit up: the message has the status, and the line of that host's journal."""
+
+    seconds, independent = 15, True
+    lab_options = {"hosts": 2, "members": 1, "keys": 10}
+
+    @contextlib.contextmanager
+    def broken(self, host, unit, setting="SupplementaryGroups=missing-group"):
+        folder = f"/run/systemd/system/{unit}.service.d"
+        self.lab.write(host, f"{folder}/zz-test.conf", f"[Service]\n{setting}\n")
+        self.sh(host, "systemctl daemon-reload")
+        try:
+            yield
+        finally:
+            self.sh(host, f"rm -r {folder}; systemctl daemon-reload")
+
+    def check(self, host, kind, *argv, expect=REFUSED):
+        with self.broken(host, f"dhetcd-{kind}-"):
+            said = self.said(*argv, expect=expect)
+        self.assertRegex(said, rf"dhetcd-{kind}-\S+\.service failed \(216/GROUP\): Failed to .*group")
+
+    def test_checks(self):
+        for host, kind in (("dh1", "probe"), ("dh2", "users"), ("dh2", "survey")):
+            with self.subTest(kind=kind):
+                self.check(host, kind, "plan", address(2))
+
+    def test_worker(self):
+        self.check("dh1", "job", "add", address(2))
+
+    def test_host_call(self):
+        fails = "ExecStartPre=/bin/sh -c 'case %n in *Generate*) echo Out of luck; exit 3; esac'"
+        with self.broken("dh1", "dhetcd-host-", fails):
+            said = self.said("add", address(2), expect=ROLLED_BACK)
+        self.assertIn("-Generate.service failed (exit-code): Out of luck", said)
+
+    def test_vendors_script(self):
+        self.check("dh1", "exec", "add", address(2), expect=ROLLED_BACK)
+
+    def test_installer(self):
+        self.check("dh1", "installer", "install", f"--installer-dir={INSTALLER}")
+
+    def test_daemon(self):
+        self.sh("dh2", "systemctl stop dhetcdd")
+        with self.broken("dh2", "dhetcdd", "WorkingDirectory=/missing-folder\nRestart=no\nExecStartPre="):
+            said = self.said("plan", address(2), expect=REFUSED)
+        self.sh("dh2", "systemctl reset-failed dhetcdd")
+        self.assertIn("dhetcdd failed to start (200/CHDIR)", said)
+
+
+if __name__ == "__main__":
+    unittest.main()
