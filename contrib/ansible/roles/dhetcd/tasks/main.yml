@@ -17,10 +17,22 @@
     deb: "/var/cache/{{ dhetcd_package | basename }}"
   when: ansible_os_family == "Debian"
 
+- name: The key that has signed the package is on the host
+  ansible.builtin.copy:
+    src: "{{ dhetcd_rpm_key }}"
+    dest: /etc/pki/rpm-gpg/RPM-GPG-KEY-dhetcd
+    mode: "0644"
+  when: ansible_os_family == "RedHat" and dhetcd_rpm_key | length > 0
+
+- name: That key is trusted
+  ansible.builtin.rpm_key:
+    key: /etc/pki/rpm-gpg/RPM-GPG-KEY-dhetcd
+  when: ansible_os_family == "RedHat" and dhetcd_rpm_key | length > 0 and not ansible_check_mode
+
 - name: The package is installed (Red Hat)
   ansible.builtin.dnf:
     name: "/var/cache/{{ dhetcd_package | basename }}"
-    disable_gpg_check: true
+    disable_gpg_check: "{{ dhetcd_rpm_key | length == 0 }}"
   when: ansible_os_family == "RedHat"
 
 - name: The settings are written
