@@ -54,7 +54,8 @@ def do_up(args):
         raise LabError("--switch needs NAME=VALUE", hint="lab up --help") from e
     began = time.monotonic()
     lab = Lab(args.name, args.hosts, args.members, args.keys, args.suite, switches,
-              not args.without_dhetcd, args.meson_option, args.keep, args.replace, args.etcd)
+              not args.without_dhetcd, args.meson_option, args.keep, args.replace, args.etcd,
+              etcd_dir=args.etcd_dir, vm=args.vm)
     lab.up()
     print(f"lab '{args.name}' is up in {time.monotonic() - began:.1f} s {lab.timings}: "
           + ", ".join(f"{h.name} {h.address}" for h in lab.hosts))
@@ -92,7 +93,7 @@ def do_exec(args):
 
 def do_shell(args):
     host = Lab.open(args.name).host(args.host)
-    argv = host.enter(["/bin/bash", "-l"])
+    argv = host.enter(["/bin/bash", "-l"], terminal=True)
     env = {**ENVIRONMENT, "TERM": os.environ.get("TERM", "dumb")}
     sys.exit(subprocess.run(argv, env=env, check=False).returncode)
 
@@ -102,7 +103,7 @@ def do_journal(args):
     if host.init_pid():
         argv = host.enter(["journalctl", "--no-pager", *args.args])
     else:
-        argv = ["journalctl", "--no-pager", "-D", str(host.upper / "var/log/journal"), *args.args]
+        argv = [*host.journalctl(), "--no-pager", *args.args]
     sys.exit(subprocess.run(argv, env=ENVIRONMENT, check=False).returncode)
 
 
@@ -184,7 +185,11 @@ def parser():
     one.add_argument("--members", type=int, default=1, help="how many hosts are etcd members")
     one.add_argument("--keys", type=int, default=3000, help="how many keys etcd holds")
     one.add_argument("--switch", action="append", default=[], metavar="NAME=VALUE")
-    one.add_argument("--etcd", choices=etcd.VERSIONS, help="(default: the suite's own; bullseye's knows no learners)")
+    one.add_argument("--vm", action="append", default=[], metavar="HOST",
+                     help="this host is a virtual machine with SELinux enforcing; may be repeated")
+    which = one.add_mutually_exclusive_group()
+    which.add_argument("--etcd-dir", metavar="DIR", help="run the etcd, etcdctl and etcdutl in this folder")
+    which.add_argument("--etcd", choices=etcd.VERSIONS, help="(default: the suite's own; bullseye's knows no learners)")
     one.add_argument("--without-dhetcd", action="store_true", help="do not build and install it")
     one.add_argument("--replace", action="store_true", help="end the one of that name first")
     one.add_argument("--keep", action="store_true", help="leave everything if it fails")

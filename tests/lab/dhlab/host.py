@@ -106,7 +106,8 @@ class Host:
         return f"--net=/proc/{self.init_pid()}/ns/net"
 
     # -- commands ---------------------------------------------------------------------------
-    def enter(self, argv, timeout=None):
+    def enter(self, argv, timeout=None, terminal=False):
+        """The command line that runs argv in the host. A container shares the caller's terminal in any case."""
         pid = self.init_pid()
         if not pid:
             raise LabError("is not running", self.name,
@@ -120,6 +121,10 @@ class Host:
                    host=self.name, check=check, env={**ENVIRONMENT, **(env or {})},
                    hint=f"lab shell --name {self.lab.name} {self.name}", **kwargs)
         return done
+
+    def journalctl(self) -> list[str]:
+        """The command that reads the journal while the host is off."""
+        return ["journalctl", "-D", str(self.upper / "var/log/journal")]
 
     # -- files ------------------------------------------------------------------------------
     def path(self, inside, follow=False):

@@ -9,26 +9,29 @@ import sys
 import time
 
 from . import cgroup, clients, cluster, compile as compiler, etcd, fingerprint, paths, preconditions, provision, \
-    rootfs, switches as sw
+    rootfs, switches as sw, vm_disk
 from .errors import LabError
 from .host import Host
 from .net import Network, address
 from .run import wait_until
+from .vm import VirtualHost
 from .writer import Writer
 
 
 class Lab:
     """hosts: dh1..dhN at 10.128.1.149 and up; the first `members` of them are the cluster. `thrifty` is for many
     labs on a few cores, and not for measuring: fsync() returns at once (no power cut here loses the page cache), and each
-    etcd has one thread."""
+    etcd has one thread. `etcd_dir` is a folder with the etcd to run; `vm` names the hosts that are virtual machines."""
 
     def __init__(self, name="lab", hosts=3, members=1, keys=3000, suite="trixie", switches=None,
-                 dhetcd=True, meson_options=(), keep=False, replace=False, etcd_version=None, thrifty=False):
+                 dhetcd=True, meson_options=(), keep=False, replace=False, etcd_version=None, thrifty=False,
+                 etcd_dir=None, vm=()):
         if not 1 <= members <= hosts <= 100:
             raise LabError(f"cannot make {members} members of {hosts} hosts",
                            hint="lab up --hosts 3 --members 1")
         self.name, self.suite, self.count = name, suite, hosts
         self.etcd_version = etcd_version  # None: what the suite's own package has
+        self.etcd_dir = etcd_dir
         self.thrifty = thrifty
         self.dir = paths.lab_dir(name)
         self.members_at_start, self.keys = members, keys
@@ -37,6 +40,7 @@ class Lab:
         self.replace = replace  # up() ends a lab of that name that an earlier run left
         self.net = Network(name)
         self.hosts = [Host(self, n, address(n)) for n in range(1, hosts + 1)]
+        self.vm = sorted({self.host(host).name for host in vm})
         self.overlay, self.born, self.timings = "", 0.0, {}
         self.proven_logins = set()  # by check_clients()
 
@@ -48,13 +52,19 @@ class Lab:
         except FileNotFoundError as e:
             raise LabError(f"no lab named '{name}' is up", hint=f"lab up --name {name}") from e
         lab = cls(name, facts["hosts"], facts["members"], facts["keys"], facts["suite"],
-                  facts["switches"], facts["dhetcd"])
+                  facts["switches"], facts["dhetcd"], vm=facts.get("vm", ()))
+        lab.use_machines()
         lab.overlay, lab.born, lab.timings = facts["overlay"], facts["born"], facts["timings"]
         return lab
 
     # -- life -------------------------------------------------------------------------------
     def up(self):
         preconditions.check()
+        if self.etcd_dir:
+            etcd.programs_in(self.etcd_dir)
+        if self.vm:
+            vm_disk.check(self.suite)
+            vm_disk.root()
         base = rootfs.base(self.suite)
         if self.dhetcd:
             compiler.build(self.suite, self.meson_options)
@@ -80,7 +90,9 @@ class Lab:
         if self.dhetcd:
             compiler.copy(self.dir / "install", self.suite, self.meson_options)
             layers.append(self.dir / "install")
-        if self.etcd_version:
+        if self.etcd_dir:
+            layers.append(etcd.own_layer(self.etcd_dir, self.dir / "etcd"))
+        elif self.etcd_version:
             layers.append(etcd.layer(self.etcd_version))
         self.overlay = "lowerdir=" + ":".join(str(x) for x in [*layers, base]) + (",volatile" if self.thrifty else "")
         provision.common(self)
@@ -92,12 +104,31 @@ class Lab:
             host.start()
         self.all(lambda h: h.wait_booted())
         self.mark("booted")
+        if self.etcd_dir:
+            etcd.check_runs(self.hosts[0], self.etcd_dir)
         cluster.create(self, self.members_at_start, self.keys)
         self.mark("cluster")
+        if self.vm:
+            self.move_to_machines()
         facts = {"hosts": self.count, "members": self.members_at_start, "keys": self.keys,
-                 "suite": self.suite, "switches": self.switches, "dhetcd": self.dhetcd,
+                 "suite": self.suite, "switches": self.switches, "dhetcd": self.dhetcd, "vm": self.vm,
                  "overlay": self.overlay, "born": self.born, "timings": self.timings}
         paths.write(self.dir / "lab.json", json.dumps(facts, indent=2) + "\n")
+
+    def use_machines(self) -> None:
+        self.hosts = [VirtualHost(self, h.number, h.address) if h.name in self.vm else h for h in self.hosts]
+
+    def move_to_machines(self) -> None:
+        """The cluster is made in containers, which is much faster. Then virtual machines take their places."""
+        for name in self.vm:
+            vm_disk.make(self.host(name))
+        self.mark("disks")
+        self.use_machines()
+        for name in self.vm:
+            self.host(name).start()
+        self.net.exec(["ip", "neighbour", "flush", "all"])
+        self.all(lambda h: h.wait_booted() if h.name in self.vm else h.exec(["ip", "neighbour", "flush", "all"]))
+        self.mark("machines")
 
     def mark(self, what):
         self.timings[what] = round(time.time() - self.born, 2)

@@ -25,6 +25,7 @@ class Network:
     def __init__(self, lab):
         self.name = f"dhlab-{lab}"
         self.path = pathlib.Path("/run/netns") / self.name
+        self.address = BRIDGE_ADDRESS
 
     def up(self):
         run(["ip", "netns", "add", self.name])
@@ -48,9 +49,17 @@ class Network:
         """Plugs a host's cable in ('up') or out ('down')."""
         run(["ip", "-n", self.name, "link", "set", f"vb-{host}", state], host=host)
 
+    def add_tap(self, host: str) -> str:
+        """A new cable for a virtual machine, named like that of a container; returns its name."""
+        name = f"vb-{host}"
+        self.exec(["ip", "link", "delete", name], check=False)
+        self.exec(["ip", "tuntap", "add", name, "mode", "tap"], host=host)
+        self.exec(["ip", "link", "set", name, "master", BRIDGE, "up"], host=host)
+        return name
+
     def links(self):
         """{host: is its cable plugged in}, for the hosts that run."""
-        out = self.exec(["ip", "-o", "link", "show", "type", "veth"]).stdout
+        out = self.exec(["ip", "-o", "link", "show", "master", BRIDGE]).stdout
         found = {}
         for line in out.splitlines():
             name = line.split(":")[1].split("@")[0].strip()

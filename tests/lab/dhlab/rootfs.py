@@ -94,6 +94,21 @@ def unpack(variant, suite, names, fresh):
 
 
 def finish_base(at):
+    """The root file system of the containers, trimmed to boot fast."""
+    finish_host(at)
+    for wants in (at / "usr/lib/systemd/system").glob("*.wants/*"):
+        if wants.name not in STARTED:
+            wants.unlink()
+    for unit in UNCONFINED:
+        drop_lines(at / "usr/lib/systemd/system" / unit, *SANDBOX)
+    for generator in (at / "usr/lib/systemd/system-generators").iterdir():  # a container has nothing for them
+        link = at / "etc/systemd/system-generators" / generator.name
+        link.parent.mkdir(exist_ok=True)
+        link.symlink_to("/dev/null")
+    drop_lines(at / "etc/pam.d/common-session", "pam_systemd")  # stopping user@0.service may hang for 120 s
+
+
+def finish_host(at):
     """What every host of every lab has in common, and no package brings."""
     for unit in MASKED:
         link = at / "etc/systemd/system" / unit
@@ -102,18 +117,8 @@ def finish_base(at):
     for wants in (at / "etc/systemd/system").glob("*.wants/*"):
         if wants.name in MASKED:
             wants.unlink()
-    for wants in (at / "usr/lib/systemd/system").glob("*.wants/*"):
-        if wants.name not in STARTED:
-            wants.unlink()
-    for unit in UNCONFINED:
-        drop_lines(at / "usr/lib/systemd/system" / unit, *SANDBOX)
     enable = at / "etc/systemd/system/multi-user.target.wants/systemd-networkd.service"
     enable.symlink_to("/usr/lib/systemd/system/systemd-networkd.service")
-    for generator in (at / "usr/lib/systemd/system-generators").iterdir():  # a container has nothing for them
-        link = at / "etc/systemd/system-generators" / generator.name
-        link.parent.mkdir(exist_ok=True)
-        link.symlink_to("/dev/null")
-    drop_lines(at / "etc/pam.d/common-session", "pam_systemd")  # stopping user@0.service may hang for 120 s
     drop_lines(at / "etc/pam.d/sshd", "pam_motd")  # it runs scripts for each connection
     for old in (at / "etc/ssh").glob("ssh_host_*"):
         old.unlink()
