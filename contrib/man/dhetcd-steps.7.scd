@@ -195,7 +195,8 @@ a file that verifies client certificates; a running etcd trusts it until its nex
 
 If a member's certificate or CA has expired, or will within 15 minutes, a member that restarts alone could not rejoin. Then the files are
 changed on all hosts, *renew-restart* restarts all members together after the point of no return, and only *verify* can try the clients. Where etcd gives no
-member list, the members are those of _initial-cluster_, on which all hosts must agree. There is no backup then.
+member list, the members are those of _initial-cluster_, on which all hosts must agree. There is no backup then. Every host gets the
+decision before the restart, and a takeover that finds it goes forward; any other takeover of a renewal or a defragmentation goes back.
 
 # OUTAGES
 

@@ -355,7 +355,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 
 *--first-phase*
 	With *renew*, *plan* and *check*: end once members and clients trust the new certificates, also where no host is outside the job. That
-	leaves time to restart processes that have read the old files.
+	leaves time to restart processes that have read the old files. Refused once a certificate has expired.
 
 *--continue*
 	With *renew*, *plan* and *check*: do the second phase, with the certificates of the first and on the same host. All clients must

@@ -133,10 +133,9 @@ static int link_certificate(const char *copy, const char *key_path) {
 }
 
 /* The file gets the owner, mode and attributes that it has in the snapshot from before it became a link. */
-static int unlink_certificate(const Call *c, const json_t *pair, const char *copy) {
+static int unlink_certificate(const Call *c, const json_t *pair, const char *copy, const char *text) {
         _cleanup_free_ char *original =
                 format("%s/files%s", call_string(c, "before_link"), json_get_string(pair, "cert"));
-        const char *text = json_get_string(pair, "new_cert");
 
         if (!original)
                 return -ENOMEM;
@@ -145,22 +144,37 @@ static int unlink_certificate(const Call *c, const json_t *pair, const char *cop
         return replace_file_durable(copy, text, strlen(text));
 }
 
-static int change_files(const Call *c, const json_t *pair, const char *cert, const char *key, const char *present) {
-        const char *new_cert = json_get_string(pair, "new_cert"), *new_key = json_get_string(pair, "new_key");
-        json_int_t line = json_get_integer(c->request, "line", 0);
+/* Returns the certificates that the pair has after a line: the present ones, until the new one takes the first place. */
+static char *certificates_after(const json_t *pair, json_int_t line, const char *cert, const char *key_text) {
+        _cleanup_(free_secret_text) char *cert_text = NULL, *all = NULL;
+        bool keeps = json_is_true(json_object_get(pair, "trusted"));
 
+        if (line == JOIN)
+                return read_pem_copy(cert, &cert_text, NULL) < 0 ? NULL : certificates_in(cert_text);
+
+        all = format("%s%s", json_get_string(pair, "new_cert"), keeps ? key_text : "");
+        return all ? certificates_in(all) : NULL;
+}
+
+static int change_files(const Call *c, const json_t *pair, const char *cert, const char *key, const char *present) {
+        json_int_t line = json_get_integer(c->request, "line", 0);
+        _cleanup_free_ char *certificates = certificates_after(pair, line, cert, present);
+        const char *new_key = json_get_string(pair, "new_key");
+
+        if (!certificates)
+                return -EBADMSG;
         if (line == SWAP)
-                return write_key_file(key, new_key, new_cert);
+                return write_key_file(key, new_key, certificates);
         if (streq(cert, key))
                 return 0;
 
         switch (line) {
         case JOIN:
-                return write_key_file(key, present, json_get_string(pair, "old"));
+                return write_key_file(key, present, certificates);
         case LINK:
                 return link_certificate(cert, json_get_string(pair, "key"));
         case UNLINK:
-                return unlink_certificate(c, pair, cert);
+                return unlink_certificate(c, pair, cert, certificates);
         default:
                 return write_key_file(key, new_key, NULL);
         }

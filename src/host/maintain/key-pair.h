@@ -2,7 +2,8 @@
 #pragma once
 
 /* A certificate and its key, in two files that have to change together. A pair is the JSON object
- * { "cert", "key": paths without links, "old": the present certificate, "new_cert", "new_key": PEM }. */
+ * { "cert", "key": paths without links, "old": the present certificate, "new_cert", "new_key": PEM,
+ *   "trusted": true where the certificate's file is a trusted-ca-file too, and so keeps what it has }. */
 
 #include "host/stage.h"
 

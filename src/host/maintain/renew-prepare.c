@@ -75,10 +75,19 @@ static int read_staged_config(const Stage *s, ConfigYaml **ret, char **reterr) {
 }
 
 /* *ret stays NULL for a port with auto-tls. */
-static int open_port(const Stage *s, const ConfigTls *port, json_t **ret, char **reterr) {
+static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port, json_t **ret, char **reterr) {
+        bool trusted =
+                streq(port->cert_file, c->peer.trusted_ca_file) || streq(port->cert_file, c->client.trusted_ca_file);
+        int r;
+
         if (!port->cert_file || !port->key_file)
                 return 0;
-        return key_pair_open(s, port->cert_file, port->key_file, ret, reterr);
+
+        r = key_pair_open(s, port->cert_file, port->key_file, ret, reterr);
+        if (r < 0)
+                return r;
+
+        return json_object_set_new(*ret, "trusted", json_boolean(trusted)) < 0 ? -ENOMEM : 0;
 }
 
 static int complete_port(json_t *pair, const ConfigTls *port, char **reterr) {
@@ -180,11 +189,11 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
         if (r < 0)
                 return r;
 
-        r = open_port(s, &old->client, &client, reterr);
+        r = open_port(s, old, &old->client, &client, reterr);
         if (r < 0)
                 return r;
 
-        r = open_port(s, &old->peer, &peer, reterr);
+        r = open_port(s, old, &old->peer, &peer, reterr);
         if (r < 0)
                 return r;
 

@@ -74,7 +74,7 @@ static int clear_alarms(Work *w, const View *v, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return cluster_prove_write(w, leader, reterr);
+        return cluster_prove_write(w, leader, reterr); /* a member that is still full raises the alarm again */
 }
 
 static int disarm_apply(void *world, char **reterr) {
@@ -86,6 +86,9 @@ static int disarm_apply(void *world, char **reterr) {
         r = view_gather_members(w, &v, reterr);
         if (r < 0)
                 return r;
+        FOREACH_VIEW_MEMBER (m, &v)
+                if (m->health == MEMBER_ALARM && !v.cluster.alarms)
+                        return fail(reterr, -EAGAIN, "%s reports an alarm, and etcd does not list it", member_label(m));
         if (!v.cluster.alarms || !strstr(v.cluster.alarms, NOSPACE_AT))
                 return cluster_forget_probe(w, reterr); /* of a worker that died in this step */
 

@@ -22,4 +22,14 @@ static char *defrag_missing(Work *w) {
         return txn_is_back(w->transaction) ? compact_missing(w) : disarm_missing(w);
 }
 
-const Plan plan_defrag = { .steps = steps, .n = ELEMENTSOF(steps), .missing = defrag_missing };
+/* No step after the point of no return changes a host. */
+static int nothing_missed(Work *w, Host *h, char **reterr) {
+        return 0;
+}
+
+const Plan plan_defrag = {
+        .steps = steps,
+        .n = ELEMENTSOF(steps),
+        .missing = defrag_missing,
+        .finish_host = nothing_missed,
+};

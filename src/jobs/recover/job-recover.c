@@ -14,6 +14,8 @@
  *      add, grow, replace, remove, repair   etcd's member list, after late requests have passed their deadline
  *      rescue                               whether etcd may have been ready, and the others still have no quorum
  *      restore                              the job's log; after a takeover, the decision in any host's plan
+ *      defrag, renew                        the job's log; after a takeover back, unless a host's plan has the decision
+ *                                           to restart members whose certificates have expired
  *      a plan without such a step           always back
  *
  * Hosts that miss the end are brought to it by host_converge(). */

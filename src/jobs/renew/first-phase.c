@@ -37,7 +37,7 @@ static int copy_package(const char *from, const char *to, char **reterr) {
         return 0;
 }
 
-int first_phase_find(const Work *w, char **ret_job, char **reterr) {
+int first_phase_find(const Work *w, json_t **ret, char **reterr) {
         _cleanup_json_ json_t *record = NULL, *members = member_list(w);
         int r;
 
@@ -51,14 +51,15 @@ int first_phase_find(const Work *w, char **ret_job, char **reterr) {
             !json_equal(json_object_get(record, "members"), members))
                 return 0;
 
-        *ret_job = strdup(json_get_string(record, "job") ?: "?");
-        return *ret_job ? 1 : -ENOMEM;
+        *ret = TAKE_PTR(record);
+        return 1;
 }
 
 int first_phase_keep(const Work *w, char **reterr) {
         _cleanup_free_ char *package = work_package_path(w);
         _cleanup_json_ json_t *record =
-                json_pack("{ss ss so}", "job", w->job, "cluster_id", w->roster.cluster_id, "members", member_list(w));
+                json_pack("{ss sb ss so}", "job", w->job, "force", (int) renewal_noted(w, RENEWAL_FORCED), "cluster_id",
+                          w->roster.cluster_id, "members", member_list(w));
         int r;
 
         if (!record)

@@ -58,7 +58,8 @@ static bool members_verify_clients(const Work *w) {
 
 static void list_tasks(const Work *w, const char *outside, json_t *left) {
         bool pauses = renewal_noted(w, RENEWAL_PAUSES);
-        bool learns = renewal_noted(w, RENEWAL_NEW_CA) && (pauses || !w->request->resumes);
+        bool new_ca = renewal_noted(w, RENEWAL_NEW_CA) || w->taken_over_from; /* a takeover lacks the notes */
+        bool learns = new_ca && (pauses || !w->request->resumes);
         bool certificates = members_verify_clients(w);
 
         if (outside && (learns || (certificates && !w->request->resumes)))

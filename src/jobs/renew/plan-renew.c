@@ -23,4 +23,4 @@ static const Step *const steps[] = {
 };
 /* clang-format on */
 
-const Plan plan_renew = { .steps = steps, .n = ELEMENTSOF(steps) };
+const Plan plan_renew = { .steps = steps, .n = ELEMENTSOF(steps), .finish_host = renewal_finish_host };

@@ -63,6 +63,11 @@ static int restart_apply(void *world, char **reterr) {
         Work *w = world;
         int restarted, r;
 
+        w->roster.decided = true;
+        r = distribute_plan(w, reterr);
+        if (r < 0)
+                return r;
+
         restarted = cluster_restart_together(w, &why);
 
         r = work_open_etcd(w, reterr); /* the root client may have a new certificate */
@@ -98,6 +103,14 @@ const Step step_renew_restart = {
         .check = restart_check,
         .apply = restart_apply,
 };
+
+/* The host does not restart its member again if it has done so in that step. */
+int renewal_finish_host(Work *w, Host *h, char **reterr) {
+        if (!w->roster.decided || !host_is_member(h))
+                return 0;
+        return host_manage_unit(h->client, w->job, step_renew_restart.name, "restart", w->config->step_timeout_usec,
+                                reterr);
+}
 
 /* ---- the files ---- */
 
@@ -195,7 +208,7 @@ static int retire_check(void *world, char **reterr) {
 
         if (renewal_noted(w, RENEWAL_PAUSES))
                 return skip_step(reterr, "the members still have their old certificates");
-        if (w->request->force)
+        if (renewal_noted(w, RENEWAL_FORCED))
                 return skip_step(reterr, "with --force the old CA may not be the generator's");
         return 1;
 }
@@ -217,7 +230,7 @@ static int retire_apply(void *world, char **reterr) {
 static void retire_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = w->request->force || (w->request->pauses && !w->request->resumes && !renewal_is_expired(w));
+        f->skipped = w->request->force || (w->request->pauses && !w->request->resumes);
         f->why = "a running etcd trusts it until its next restart; the CA of clients' certificates stays";
 }
 

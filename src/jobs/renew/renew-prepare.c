@@ -166,7 +166,7 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
                 return 0;
         if (new->n == 0)
                 return fail(reterr, -EKEYREJECTED, "%s: the package has no %s certificate for it", h->address, port);
-        if (!w->request->force &&
+        if (!renewal_noted(w, RENEWAL_FORCED) &&
             X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
                 return fail(reterr, -EPERM,
                             "%s: its %s certificate was not issued by config_generator.sh: the issuer is '%s', and the "
@@ -251,7 +251,7 @@ static int check_members(Work *w, json_t *future, char **reterr) {
         return new_ca ? txn_remember(w->transaction, RENEWAL_NEW_CA, json_true(), reterr) : 0;
 }
 
-/* Clients that an expired certificate has locked out lose nothing by a new one. */
+/* With expired certificates there is no first phase; the plan has named the clients that need new files. */
 static int decide_pause(Work *w, char **reterr) {
         _cleanup_free_ char *outside = NULL;
         int r;
@@ -322,10 +322,15 @@ const Step step_renew_prepare = {
 
 /* ---- the backup ---- */
 
-#define NO_BACKUP "etcd cannot be asked with expired certificates; the job does not touch its data"
+#define NO_BACKUP "etcd does not answer; the job does not touch its data"
+
+/* Without a member list the roster has come from config.yaml, and has no member IDs. */
+static bool etcd_is_silent(const Work *w) {
+        return w->roster.hosts[0].member_id == 0;
+}
 
 static int backup_check(void *world, char **reterr) {
-        return renewal_is_expired(world) ? skip_step(reterr, NO_BACKUP) : 1;
+        return etcd_is_silent(world) ? skip_step(reterr, NO_BACKUP) : 1;
 }
 
 static int backup_apply(void *world, char **reterr) {
@@ -334,7 +339,7 @@ static int backup_apply(void *world, char **reterr) {
 
 static void backup_foresee(void *world, StepForecast *f) {
         step_backup.foresee(world, f);
-        if (renewal_is_expired(world))
+        if (etcd_is_silent(world))
                 *f = (StepForecast){ .skipped = true, .why = NO_BACKUP };
 }
 

@@ -40,7 +40,7 @@ static const Host *find_expired(const Work *w) {
 
 bool renewal_is_expired(const Work *w) {
         if (w->transaction)
-                return renewal_noted(w, RENEWAL_EXPIRED);
+                return renewal_noted(w, RENEWAL_EXPIRED) || w->roster.decided;
         return find_expired(w);
 }
 
@@ -189,10 +189,15 @@ static int note_flag(Work *w, const char *note, char **reterr) {
 }
 
 static int check_first_phase(Work *w, bool expired, char **reterr) {
-        _cleanup_free_ char *job = NULL;
+        _cleanup_json_ json_t *first = NULL;
         int r;
 
-        r = first_phase_find(w, &job, reterr);
+        if (expired && w->request->pauses)
+                return fail(reterr, -EKEYEXPIRED,
+                            "a member's certificate has expired, or will within minutes, so the members cannot be "
+                            "restarted one at a time for a first phase. See: dhetcd plan renew");
+
+        r = first_phase_find(w, &first, reterr);
         if (r < 0)
                 return r;
         if (r == 0 && w->request->resumes)
@@ -200,12 +205,17 @@ static int check_first_phase(Work *w, bool expired, char **reterr) {
                             "this host has not done the first phase of a renewal for the present members. Run this "
                             "where it was done, or begin anew: dhetcd renew");
         if (r == 0)
-                return 0;
+                return w->request->force ? note_flag(w, RENEWAL_FORCED, reterr) : 0;
         if (!w->request->resumes && !expired)
                 return fail(reterr, -EALREADY,
                             "job %s has done the first phase of a renewal. Once all clients have the new files: dhetcd "
                             "renew --continue. To begin anew instead, remove " FIRST_PHASE_RECORD,
-                            job);
+                            json_get_string(first, "job") ?: "?");
+        if (w->request->force || json_is_true(json_object_get(first, "force"))) {
+                r = note_flag(w, RENEWAL_FORCED, reterr);
+                if (r < 0)
+                        return r;
+        }
 
         return note_flag(w, RENEWAL_RESUMED, reterr);
 }
@@ -233,25 +243,29 @@ static int announce(Work *w, const Host *expired) {
                         "If the generator makes a new CA, the job ends after its first phase: the clients on %s have "
                         "to learn that CA first",
                         outside);
+        else if (!expired && !w->request->resumes && !w->request->pauses && !w->transaction)
+                work_event(w, EVENT_WARNING, LOG_NOTICE, NULL,
+                           "If the generator makes a new CA, Deephaven processes that are running may be unable to "
+                           "connect again until they are restarted. To restart them before the members change: dhetcd "
+                           "renew --first-phase");
         return 0;
 }
 
 static int check_cluster(Work *w, const View *v, bool expired, char **reterr) {
         int r;
 
-        if (expired) {
+        if (expired)
                 r = check_restartable(w, v->cluster.list, reterr);
-                if (r < 0)
-                        return r;
-
-                return note_flag(w, RENEWAL_EXPIRED, reterr);
-        }
-
-        r = check_all_work(w, v, reterr);
+        else
+                r = check_all_work(w, v, reterr);
         if (r < 0)
                 return r;
 
-        return data_remember(w, reterr);
+        r = expired ? note_flag(w, RENEWAL_EXPIRED, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        return v->cluster.list ? data_remember(w, reterr) : 0;
 }
 
 static int renew_probe_apply(void *world, char **reterr) {

@@ -9,7 +9,6 @@
 #include "jobs/add/gate.h"
 #include "jobs/core/hosts.h"
 #include "jobs/core/retry.h"
-#include "jobs/steps/all-members.h"
 #include "renew.h"
 
 static int swap_check(void *world, char **reterr) {
@@ -127,7 +126,7 @@ static int members_apply(void *world, char **reterr) {
 static void swap_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = w->request->pauses && !w->request->resumes && !renewal_is_expired(w);
+        f->skipped = w->request->pauses && !w->request->resumes;
         if (f->skipped)
                 f->why = "only the first phase is requested";
 }
@@ -169,6 +168,13 @@ static int gate_apply(void *world, char **reterr) {
         return renewal_is_expired(world) ? 0 : gate_pass_maintained(world, reterr);
 }
 
+/* Only a host that has taken the job over lacks the log, and finds the decision in a plan. */
+static int gate_happened(void *world, char **reterr) {
+        const Work *w = world;
+
+        return w->roster.decided;
+}
+
 static void gate_foresee(void *world, StepForecast *f) {
         f->why = renewal_is_expired(world)
                          ? "with expired certificates that is possible only after the restart; the point of no return"
@@ -182,5 +188,5 @@ const Step step_renew_gate = {
         .foresee = gate_foresee,
         .point_of_no_return = true,
         .apply = gate_apply,
-        .happened = never_happened,
+        .happened = gate_happened,
 };

@@ -90,10 +90,6 @@ int all_members_judge(Work *w, View *v, char **reterr) {
         return judge(w, v, MOMENT_MAINTENANCE, reterr);
 }
 
-int never_happened(void *world, char **reterr) {
-        return 0;
-}
-
 int note_summary(Work *w, char **reterr, const char *format, ...) {
         _cleanup_free_ char *text = NULL;
         va_list ap;

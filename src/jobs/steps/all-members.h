@@ -16,9 +16,6 @@ int all_members_describe(Work *w, View *v, char **reterr) _must_check_;
 /* Completes the view, and judges it: its findings become the job's baseline. */
 int all_members_judge(Work *w, View *v, char **reterr) _must_check_;
 
-/* For Step.happened: the commit record in the job's log is the only proof, so without it the job goes back. */
-int never_happened(void *world, char **reterr);
-
 /* Sets the text with which the job ends if it succeeds. */
 int note_summary(Work *w, char **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
 

@@ -21,7 +21,8 @@ HELD_AT = "run.preflight.before-intent"
 
 # Nothing of an addition comes there; or only a question, which changes nothing: host.Describe and others stand for these.
 ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
-             "host.Restore.", "host.CheckRestore.", "manager.stuck.", "manager.rescued.", "manager.failed.")
+             "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.",
+             "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 
 class Way(typing.NamedTuple):

@@ -6,7 +6,7 @@ import time
 import typing
 import zlib
 
-from . import contents, daemon, faults, jobs, leaving, oracle, points, rehearsal, repair, rescue, restore, stuck
+from . import contents, daemon, faults, jobs, leaving, maintaining, oracle, points, rehearsal, repair, rescue, restore, stuck
 from .bench import Site
 from .unit import Unit
 
@@ -143,9 +143,11 @@ KINDS = {"": Addition(), "pair": Pair(), "taken": Taken(), "daemon": daemon.Daem
          "rescue-snapshot": rescue.FromSnapshot(), "restore": restore.Restore(),
          "stuck": stuck.Stuck(), "repair": repair.Repair(),
          "remove": leaving.Removal(), "replace": leaving.Replacement(), "replace-dead": leaving.DeadReplacement(),
+         "defrag": maintaining.Defrag(), "renew": maintaining.Renew(), "renew-expired": maintaining.RenewExpired(),
          "rehearse": rehearsal.Rehearsal()}
 OTHERS = ("rescue", "rescue-snapshot", "restore",
-          "stuck", "repair", "remove", "replace", "replace-dead", "rehearse")  # with labs of their own
+          "stuck", "repair", "remove", "replace", "replace-dead", "rehearse",
+          "defrag", "renew", "renew-expired")  # with labs of their own
 FAULTS = (*faults.FAULTS, *(f for f in daemon.Daemon.faults if f not in faults.FAULTS))
 SHAPES = {name: make for kind in KINDS.values() for name, make in kind.shapes.items()}
 
