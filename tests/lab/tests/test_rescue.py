@@ -8,7 +8,6 @@ from support import SUCCEEDED, CONF, FAILPOINTS, REFUSED, ROLLED_BACK, STUCK, At
 
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 YES = "--yes-i-lose-quorum"
-UNLOCK = ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", "Unlock", "s"]
 
 
 class RescueCase(LabCase):
@@ -48,13 +47,11 @@ class RescueCase(LabCase):
         self.lost_ids = self.ids()
         self.lab.cut_power("dh2")
 
-    def bring_dh2_back(self, job=None):
-        """What the rescue says to do with the lost host."""
+    def bring_dh2_back(self):
+        """What the rescue says to do with the lost host. The rescue's host releases it from a stuck job."""
         if len(self.lab.members()["members"]) == 2:
             return
         self.boot_without_etcd("dh2")
-        if job:
-            self.lab.exec("dh2", [*UNLOCK, f"{job}"])
         self.add(address(2), options=["--move-data-aside"])
         self.assert_voters(2)
 
@@ -65,6 +62,8 @@ class RescueCase(LabCase):
             self.lab.boot(name, wait=False)
         self.wait(f"{name} answers", lambda: host.init_pid() and host.reachable())
         self.lab.exec(name, ["systemctl", "disable", "--now", "dh-etcd"])
+        watchers = ["systemctl", "list-units", "--no-legend", "dhetcd-watch-*"]
+        self.wait(f"{name} was seen to", lambda: not self.lab.exec("dh1", watchers).stdout, 120)
 
     def rescue_from(self, snapshot):
         """The restored cluster is another one to etcd, and so are its members: old ones cannot take part. The output."""
@@ -198,7 +197,7 @@ class Rescue(RescueCase):
         self.rescued_by(self.rescue(YES, stuck["job"]))
         self.assertEqual(self.job(stuck["job"])["state"], "rescued")
         self.assertIn("nothing to recover", self.dhetcd("recover", stuck["job"]).stderr)
-        self.bring_dh2_back(stuck["job"])
+        self.bring_dh2_back()
         self.assert_nothing_left()
 
 
