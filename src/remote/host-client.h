@@ -155,7 +155,7 @@ int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **ret
  *              this member alone; without it, with a copy of what this step has moved aside
  *   Defragment, Renew     src/host/maintain/defrag.c and renew.h
  *   Restore    "action", which may be repeated, and is one of
- *              stage    "sha256", "cluster", "token", "bump", "keep_used": the delivered backup, beside the present data
+ *              stage    "sha256", "cluster", "token", "bump", "keep_used": the delivered backup, beside the data
  *              block    dh-etcd cannot be started any more; unblock: it can
  *              swap     dh-etcd is stopped, and the staged data takes the place of the present data
  *              finish   "kind", "left_out": the job is this host's origin from now on, and cannot be undone

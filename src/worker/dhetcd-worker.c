@@ -4,8 +4,8 @@
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
  * SIGTERM means: roll back, then end. "follow" brings hosts that were lost to the end that the job had
- * without them, and "watch" waits for those hosts too. "prove" runs a throwaway etcd on a backup. "probe" changes nothing, and is the main process of dhetcd-probe-ID.service; "elect" is
- * that of dhetcd-etcd-election.service.
+ * without them, and "watch" waits for those hosts too. "prove" runs a throwaway etcd on a backup. "probe" changes
+ * nothing, and is the main process of dhetcd-probe-ID.service; "elect" is that of dhetcd-etcd-election.service.
  *
  * Exit status: 0 succeeded, 1 refused, failed or not begun, 10 rolled back, 11 stuck. */
 

@@ -9,6 +9,7 @@ if get_option('fuzz')
     error('the fuzz targets need clang and its libFuzzer: contrib/install-deps check, then CC=clang meson setup …')
   endif
   fuzz_targets = {
+    'backup' : [[], disk, []],
     'cluster-cnf' : [[], disk, []],
     'config-yaml' : [[], disk, []],
     'endpoints' : [[], disk, []],

@@ -2,6 +2,7 @@
 
 /* dhetcd plan, dhetcd check: what a job would do, or why it would be refused. Nothing is changed. */
 
+#include "backup/backup-verbs.h"
 #include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
@@ -9,7 +10,6 @@
 #include "cli/table.h"
 #include "verb-cluster.h"
 #include "verb-plan.h"
-#include "verb-restore.h"
 
 /* What a narrow terminal cuts comes last. */
 static const Column columns[] = {
@@ -245,6 +245,12 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         return show_plan(kind, v, r >= 0 ? running : "", use);
 }
 
+static int plan_restore(char **words) {
+        int k = request_restore(words);
+
+        return k == EXIT_DONE ? plan_job("restore", NULL, 0, PLAN_SHOW) : k;
+}
+
 /* "plan NODE…" is of "add". */
 int verb_plan(int argc, char **argv) {
         JobKind kind = job_kind_from_string(argv[1]);
@@ -252,11 +258,11 @@ int verb_plan(int argc, char **argv) {
         bool takes_nodes = !named || job_traits(kind)->nodes_max > 0;
 
         if (kind == JOB_RESTORE)
-                return plan_restore_verb(argv + 2);
+                return plan_restore(argv + 2);
         if (argc < 1 + named + replaces + takes_nodes || (replaces && argc > 4) || (!takes_nodes && argc > 2) ||
             (named && !job_traits(kind)->previews)) {
                 fprintf(stderr, "dhetcd: The form is: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD "
-                                "NEW, plan defrag or plan renew\n");
+                                "NEW, plan restore BACKUP, plan defrag or plan renew\n");
                 return EXIT_USAGE;
         }
         if (replaces) {

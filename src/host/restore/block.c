@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* While its data is exchanged a member must not start: without data it would found an empty cluster. The drop-in asserts
- * that it does not exist itself, so removing it is enough, and no reload of systemd falls into the outage. */
+/* While its data is exchanged a member must not start: without data it would found an empty cluster. The drop-in
+ * asserts that it does not exist itself, so removing it is enough, and no reload of systemd falls into the outage. */
 
 #include "basic/error.h"
 #include "basic/files/fs.h"

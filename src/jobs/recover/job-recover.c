@@ -9,8 +9,8 @@
  *      this host's, and another has taken it over     this host follows that one's outcome (takeover-follow.c)
  *      another host's, which is off                   every host is fenced, then this worker goes on (takeover.c)
  *
- * 3. Has the point of no return happened? Then the job goes forward, and else back. The step that is that point answers,
- *    by its function `happened`:
+ * 3. Has the point of no return happened? Then the job goes forward, and else back. The step that is that point
+ *    answers, by its function `happened`:
  *      add, grow, replace, remove, repair   etcd's member list, after late requests have passed their deadline
  *      rescue                               whether etcd may have been ready, and the others still have no quorum
  *      restore                              the job's log; after a takeover, the decision in any host's plan

@@ -167,7 +167,7 @@ static int start_if_stopped(Work *w, Host *h, char **reterr) {
         return restore_finish_host(w, h, reterr);
 }
 
-/* A token of the old cluster gets no answer at all from the new one, and the root client's password may have changed. */
+/* A token of the old cluster gets no answer from the new one, and the root client's password may have changed. */
 static int reopen_etcd(Work *w, char **reterr) {
         Host *own = work_this_host(w);
         int r;

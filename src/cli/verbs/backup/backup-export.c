@@ -13,7 +13,7 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "disk/backup/backup-file.h"
-#include "verb-restore.h"
+#include "backup-verbs.h"
 
 static bool to_stdout(void) {
         return streq(args.export, "-");

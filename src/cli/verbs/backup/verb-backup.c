@@ -7,7 +7,7 @@
 #include "cli/follow.h"
 #include "cli/pager.h"
 #include "cli/table.h"
-#include "verb-restore.h"
+#include "backup-verbs.h"
 
 static const Column columns[] = {
         { "SAVED", "usec", CELL_TIME },
