@@ -13,7 +13,8 @@ dhetcd-restore - bring the whole cluster back to a backup
 # DESCRIPTION
 
 Gives every member the data of _BACKUP_, with or without a quorum. The members stay the same. Run it on a member's host. On a
-terminal it shows the plan and asks; *plan restore* only shows it. polkit asks for *org.dhetcd1.restore*.
+terminal it shows the plan and asks; *plan restore* only shows it. A plan may take 150 seconds; where the backup is too large for that,
+use *--yes*, since the job makes the same checks. polkit asks for *org.dhetcd1.restore*.
 
 _BACKUP_ is the ID of a job of this host (*dhetcd backup --list*) or, for root only, a file outside _/tmp_: an archive of *dhetcd
 backup --export*, a snapshot of etcd, or a member's _snap/db_. The last has no checksum, and may lack the latest writes.
@@ -39,7 +40,7 @@ _/var/lib/dhetcd_, and room for the restored data beside the present data.
 
 *restore-stage*, *restore-save*
 	Restores the backup beside each member's data, while the cluster runs. With a quorum, saves the present data as this job's
-	backup: restoring that takes the restore back.
+	backup: restoring that takes the restore back. What is written from then until the swap is only in the old data.
 
 *restore-block*, *restore-config*, *restore-swap*
 	Keeps *dh-etcd* from starting, also at a boot, with the drop-in _zz-dhetcd-restore.conf_. Updates passwords and lists of members.
@@ -63,7 +64,8 @@ is refused without *--others-are-off*.
 
 The job's host watches for them, in *dhetcd-watch-*_JOB_*.service*. When one returns, its etcd is stopped and disabled, its data is kept, its
 client folders get the new endpoints, and the notification is sent. It serves the old data for the seconds until then, and for as long as the
-job's host cannot reach it; *dhetcd doctor* then reports *cluster-split* and names the current cluster. To make it a member again:
+job is stuck or its host cannot reach the member; *dhetcd doctor* then reports *cluster-split* and names the current cluster. Its client folders keep their passwords and _cluster_id_ until the installer
+runs. To make it a member again:
 
 	dhetcd add --move-data-aside NODE
 

@@ -113,7 +113,7 @@ private key in _/etc/dhetcd/ssh_ is gone as well (to keep it, do not purge); wha
 nobody any more. The user and the group stay in any case.
 
 No removal deletes a backup of etcd's data. A purge moves them to _/var/backups/dhetcd/JOB.snapshot_, and says so; *dhetcd restore*
-takes such a file. It has etcd's data only: to keep the configuration too, export the backup first.
+takes such a file. The configuration and passwords of that time are beside it, in _JOB.configuration.tar_.
 
 # NOTIFICATION
 

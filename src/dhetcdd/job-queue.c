@@ -121,6 +121,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
         unsigned
                 newer[_JOB_STATE_MAX] = {}; /* by how they ended: jobs that were refused push out no job that was not */
         unsigned backups = 0;               /* which push out no job that can still be rolled back */
+        unsigned proofs = 0;                /* nor do these, which may be made every night too */
         uint64_t newest = 0, second = 0;
 
         for (size_t i = 0; i < q->n; i++) {
@@ -142,6 +143,9 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
                         continue;
                 if (j->kind == JOB_BACKUP && j->state == JOB_SUCCEEDED) {
                         if (++backups > keep->keep_backups)
+                                return j;
+                } else if (j->kind == JOB_VERIFY_BACKUP) {
+                        if (++proofs > keep->keep_jobs)
                                 return j;
                 } else if (++newer[j->state] > keep->keep_jobs ||
                            (now > j->ended_usec && now - j->ended_usec > keep->keep_days * USEC_PER_DAY))

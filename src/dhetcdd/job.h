@@ -50,7 +50,7 @@ typedef struct Job {
         bool retry;        /* … by the timer: for a short while only; in memory only, as these: */
         char *stuck_text;  /* with what it was stuck before it was asked */
         bool unsaved;      /* the disk did not take its newest state yet */
-        bool kept;         /* it is not pruned, since one of its records cannot be read */
+        bool kept;         /* it is not pruned, since a record cannot be read or a host is watched for */
         bool gathers;      /* others that ask for a node just now may join it */
         unsigned attempts; /* transient units that this daemon started for it */
 } Job;

@@ -131,8 +131,9 @@ static bool has_ended(Proof *p, int *ret_status) {
 }
 
 /* The end of the program's output goes to the journal, which fewer people can read than a job's result. */
-static int fail_with_output(const char *program, char **reterr) {
+static int fail_with_output(const char *program, int status, char **reterr) {
         _cleanup_close_ int fd = open(OUTPUT, O_RDONLY | O_CLOEXEC);
+        struct statvfs fs;
         char text[4096];
         off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
         ssize_t n =
@@ -141,6 +142,12 @@ static int fail_with_output(const char *program, char **reterr) {
 
         if (n > 0)
                 (void) fwrite(text, 1, (size_t) n, stderr);
+
+        /* These say nothing about the backup. */
+        if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+                return fail(reterr, -EINTR, "%s was killed, perhaps for lack of memory", program);
+        if (statvfs(".", &fs) >= 0 && (uint64_t) fs.f_bavail * fs.f_frsize < 64 * MIB)
+                return fail(reterr, -ENOSPC, "the disk of the throwaway etcd is full");
         return fail(reterr, -EREMOTEIO, "%s fails on it; see: journalctl -e -u 'dhetcd-proof-*'", program);
 }
 
@@ -173,7 +180,7 @@ static int restore_data(Proof *p, const char *snapshot, bool has_checksum, char 
                 if (r < 0)
                         return r;
         }
-        return status == 0 ? 0 : fail_with_output(program, reterr);
+        return status == 0 ? 0 : fail_with_output(program, status, reterr);
 }
 
 static int start_etcd(Proof *p, char **reterr) {
@@ -221,7 +228,7 @@ static int log_in(Proof *p, const json_t *login, EtcdClient **ret, char **reterr
                 }
 
                 if (has_ended(p, &status))
-                        return fail_with_output("etcd", reterr);
+                        return fail_with_output("etcd", status, reterr);
                 r = pause_briefly(p, reterr);
                 if (r < 0)
                         return r;

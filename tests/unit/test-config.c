@@ -199,7 +199,7 @@ static void test_each_section_once(void **state) {
 
         assert_int_equal(config_load("/nonexistent", &c, NULL, NULL), 0);
         assert_int_equal(config_each(c, note_section, &sections), 0);
-        assert_int_equal(strv_length(sections), 7);
+        assert_int_equal(strv_length(sections), 8);
 }
 
 static void test_each(void **state) {

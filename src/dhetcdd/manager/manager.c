@@ -193,6 +193,12 @@ static void prune_later(Manager *m) {
                                  USEC_PER_MSEC, on_wait_over, m);
 }
 
+static bool watches_for_hosts(const Manager *m, const Job *j) {
+        _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, m->jobs_dir, j->id);
+
+        return job_traits(j->kind)->leaves_out && (!path || path_exists(path) != 0);
+}
+
 static void prune(Manager *m) {
         _cleanup_(config_freep) Config *config = NULL;
         Job *j;
@@ -205,6 +211,10 @@ static void prune(Manager *m) {
 
                 if (n >= PRUNED_AT_ONCE)
                         return prune_later(m);
+                if (watches_for_hosts(m, j)) {
+                        j->kept = true;
+                        continue;
+                }
                 r = job_check_records(j, m->jobs_dir, &why);
                 if (r < 0) {
                         log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },

@@ -122,11 +122,20 @@ json_t *origin_read(void) {
 
 int origin_write(const char *job, const char *kind, const json_t *left_out, char **reterr) {
         _cleanup_json_ json_t *before = origin_read(), *origin = NULL;
+        _cleanup_json_ json_t *all = json_is_array(left_out) ? json_deep_copy(left_out) : json_array();
+        json_t *address;
+        size_t i;
 
         if (streq(json_get_string(before, "job"), job))
                 return 0;
 
-        origin = json_pack("{ss ss* sI sO*}", "job", job, "kind", kind, "usec", (json_int_t) now_real(), "left_out",
-                           left_out);
+        /* Who was left out earlier may still return. */
+        json_array_foreach (json_object_get(before, "left_out"), i, address)
+                if (json_is_string(address) && !json_has_string(all, json_string_value(address)) &&
+                    json_array_append(all, address) < 0)
+                        return -ENOMEM;
+
+        origin =
+                json_pack("{ss ss* sI sO}", "job", job, "kind", kind, "usec", (json_int_t) now_real(), "left_out", all);
         return json_file_write(ORIGIN_PATH, origin, reterr);
 }

@@ -5,8 +5,33 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
+#include "deephaven/package-archive.h"
 #include "disk/backup/backup-store.h"
 #include "proof.h"
+#include "jobs/restore/restore.h"
+
+/* A host that was installed anew is configured from the package. */
+static int check_package(Work *w, char **reterr) {
+        _cleanup_(package_archive_freep) PackageArchive *package = NULL;
+        const Backup *b = w->backup;
+        json_t *member;
+        size_t i;
+        int r;
+
+        r = b->package ? package_archive_read(b->package, b->package_size, &package, reterr) : 0;
+        if (r < 0)
+                return fail_prefix(reterr, r, "the package in %s is damaged", b->path);
+
+        json_array_foreach (json_object_get(b->manifest, "members"), i, member) {
+                const char *address = json_get_string(member, "address");
+
+                if (address && address_check(address) >= 0 && restore_package_number(b, address) == 0)
+                        work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
+                                   "The backup has no configuration for %s: a restore needs etcd installed there",
+                                   address);
+        }
+        return 0;
+}
 
 static int summarize(Work *w, char **reterr) {
         const Backup *b = w->backup;
@@ -44,6 +69,9 @@ static int prove_apply(void *world, char **reterr) {
         }
 
         r = proof_open_backup(w, name, reterr);
+        if (r < 0)
+                return r;
+        r = check_package(w, reterr);
         if (r < 0)
                 return r;
         r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);

@@ -150,14 +150,32 @@ static uint64_t bytes_of(int64_t fact) {
         return fact > 0 ? (uint64_t) fact : 0;
 }
 
+/* Returns what a restore puts into dhetcd's state directory: the delivered backup and, on the job's host, the present data. */
+static uint64_t bytes_in_state(const Examiner *e, const ViewHost *h) {
+        bool saves = h->this_host && e->view->cluster.source == LIST_OF_QUORUM && !h->facts.backup_directory.path;
+
+        if (!e->view->job.from_backup)
+                return 0;
+        return e->view->job.backup_bytes + (saves ? view_db_size(e->view) : 0);
+}
+
 void check_room_beside_data(Examiner *e, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
         uint64_t free_bytes = bytes_of(facts->data_directory.free_bytes), needed = WAL_MARGIN;
+        uint64_t in_state = bytes_in_state(e, h);
 
         if (h->role == ROLE_LEFT)
                 return;
 
         needed += e->view->job.from_backup ? e->view->job.backup_bytes : bytes_of(facts->data_directory.used_bytes);
+        if (facts->state_with_data)
+                needed += in_state;
+        else if (facts->state_free_bytes > 0 && bytes_of(facts->state_free_bytes) < in_state)
+                refuse(finding_add(e, h->address, NULL,
+                                   "the disk of %s has %" PRIu64 " MiB free, %" PRIu64 " MiB are needed",
+                                   DHETCD_STATE_DIR, bytes_of(facts->state_free_bytes) / MIB, in_state / MIB),
+                       h, -ENOSPC);
+
         if (free_bytes < needed)
                 refuse(finding_add(e, h->address, NULL,
                                    "the disk of %s has %" PRIu64 " MiB free, %" PRIu64 " MiB are needed",

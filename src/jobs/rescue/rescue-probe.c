@@ -104,6 +104,19 @@ static int open_chosen_backup(Work *w, RescueView *v, char **reterr) {
         return 0;
 }
 
+static void warn_of_undecided_restore(Work *w, const HostFacts *own) {
+        _cleanup_json_ json_t *plan = own->lock.job ? host_plan_read(own->lock.job) : NULL;
+
+        if (w->backup || !streq(json_get_string(json_object_get(plan, "job"), "kind"), "restore") ||
+            json_is_true(json_object_get(json_object_get(plan, "plan"), "decided")))
+                return;
+
+        work_event(w, EVENT_RESCUE_PLAN, LOG_WARNING, NULL,
+                   "Job %s is a restore. If it has swapped this member's data, the rescue goes on with the data of "
+                   "that backup, and all that was written since is only in %s.dhetcd-%s.restore-stage",
+                   own->lock.job, own->data_directory.path ?: DH_ETCD_DATA_PARENT "/*", own->lock.job);
+}
+
 /* ---- for later steps ---- */
 
 /* Adds the members that will be lost to the roster, and the other hosts that the stuck job has locked. */
@@ -196,6 +209,7 @@ static int rescue_probe_apply(void *world, char **reterr) {
                 return r;
 
         rescue_report_plan(w, &v);
+        warn_of_undecided_restore(w, &v.facts);
         if (!w->request->rescue.confirmed)
                 return fail(reterr, -ECANCELED, "this was only the plan. To do it, and to lose what it says: %s",
                             command ?: "dhetcd rescue --yes-i-lose-quorum");

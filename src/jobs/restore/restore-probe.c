@@ -241,16 +241,27 @@ static int check_locks(Work *w, char **reterr) {
                 const char *job = h->facts.lock.job;
 
                 if (job && !streq(job, w->request->rescue.job))
-                        return fail(
-                                reterr, -EBUSY,
-                                "%s is locked by job %s of %s. If that job is stuck, run there: dhetcd restore %s %s",
-                                h->address, job, h->facts.lock.coordinator ?: "?", w->request->rescue.snapshot, job);
+                        return fail(reterr, -EBUSY,
+                                    "%s is locked by job %s of %s. If that job is stuck, run there, with an export of "
+                                    "a backup that it lacks: dhetcd restore %s %s. If that host is lost, first run "
+                                    "here: dhetcd recover --takeover %s",
+                                    h->address, job, h->facts.lock.coordinator ?: "?", w->request->rescue.snapshot, job,
+                                    job);
         }
         return 0;
 }
 
+/* A stuck addition may have promoted its nodes. They are left out, and may have a quorum among themselves. */
+static size_t count_possible_voters(const View *v) {
+        size_t n = 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                n += m->vote_unknown && !m->learner;
+        return n;
+}
+
 static int examine_hosts(Work *w, Probe *p, char **reterr) {
-        size_t voters = work_members(w), silent;
+        size_t possible = count_possible_voters(&p->view), voters = work_members(w) + possible, silent;
         View *v = &p->view;
         int r;
 
@@ -258,7 +269,7 @@ static int examine_hosts(Work *w, Probe *p, char **reterr) {
         if (r < 0)
                 return r;
 
-        silent = leave_silent_out(w, v);
+        silent = leave_silent_out(w, v) + possible;
         if (silent > voters / 2 && !w->request->rescue.others_are_off)
                 return fail(
                         reterr, -EHOSTUNREACH,

@@ -115,8 +115,13 @@ static int start_member(Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
         r = describe_host(w, h, reterr);
-        if (r < 0 || !streq(h->facts.unit.load_state, "not-found"))
+        if (r < 0)
                 return r;
+        if (streq(h->facts.unit.unit_file_state, "disabled"))
+                work_event(w, EVENT_WARNING, LOG_WARNING, h, "No boot starts etcd on %s. There: systemctl enable %s",
+                           h->address, DH_ETCD_UNIT);
+        if (!streq(h->facts.unit.load_state, "not-found"))
+                return 0;
 
         return host_change(h->client, HOST_METHOD(Enable), w->job, step, json_object(), w->config->step_timeout_usec,
                            reterr);

@@ -120,7 +120,8 @@ static int restore_save_apply(void *world, char **reterr) {
 static void restore_save_foresee(void *world, StepForecast *f) {
         step_backup.foresee(world, f);
         f->skipped = !has_quorum(world);
-        f->why = "restoring this job's backup takes the restore back";
+        f->why = "restoring it takes the restore back; later writes are only in the old data directories, which are "
+                 "kept";
 }
 
 const Step step_restore_save = {

@@ -263,7 +263,8 @@ class Package(LabCase):
         backups = {f"{p.parent.name}.snapshot": p.read_bytes()
                    for p in self.lab.host("dh1").path("/var/lib/dhetcd/jobs").glob("*/etcd.snapshot")}
         self.assertIn(f"({len(backups)}) were moved to /var/backups/dhetcd", self.dpkg("dh1", "--purge", "dhetcd").stderr)
-        self.assertEqual({p.name: p.read_bytes() for p in self.lab.host("dh1").path("/var/backups/dhetcd").iterdir()}, backups)
+        kept = self.lab.host("dh1").path("/var/backups/dhetcd").glob("*.snapshot")
+        self.assertEqual({p.name: p.read_bytes() for p in kept}, backups)
         for path in ("/etc/dhetcd", SSH_KEYS):
             self.assertFalse(self.lab.host("dh1").path(path).exists(), path)
         self.assertEqual(self.everything("dh1") - before, set())
