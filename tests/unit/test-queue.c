@@ -205,6 +205,18 @@ static void test_pruning_of_backups(void **state) {
         assert_null(prunable(&q, 1, 90, now));
 }
 
+static void test_pruning_of_verifications(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *first;
+
+        (void) make(&q, JOB_SUCCEEDED, 1);
+        first = make(&q, JOB_SUCCEEDED, 2);
+        first->kind = JOB_VERIFY_BACKUP;
+        assert_null(prunable(&q, 1, 90, 0));
+        make(&q, JOB_SUCCEEDED, 3)->kind = JOB_VERIFY_BACKUP;
+        assert_ptr_equal(prunable(&q, 1, 90, 0), first);
+}
+
 static int setup(void **state) {
         strcpy(dir + strlen(dir) - 6, "XXXXXX");
         return mkdtemp(dir) ? 0 : -1;
@@ -437,6 +449,7 @@ int main(void) {
                 cmocka_unit_test(test_pruning),
                 cmocka_unit_test(test_pruning_of_refused),
                 cmocka_unit_test(test_pruning_of_backups),
+                cmocka_unit_test(test_pruning_of_verifications),
                 cmocka_unit_test_setup_teardown(test_on_disk, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_long_text, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_open_mark, setup, teardown),

@@ -175,6 +175,8 @@ void fixture_view(json_t *description, View *ret) {
                 .hosts = calloc(json_array_size(hosts) + 1, sizeof(ViewHost)),
                 .n_hosts = json_array_size(hosts),
                 .job.vendor_cluster_id = json_get_string(description, "vendor_cluster_id"),
+                .job.from_backup = json_get_integer(description, "backup_bytes", 0) > 0,
+                .job.backup_bytes = (uint64_t) json_get_integer(description, "backup_bytes", 0),
                 .job.leaving = (uint64_t) json_get_integer(description, "leaving", 0),
         };
         assert_true(c->list && c->members && c->strangers && ret->hosts);

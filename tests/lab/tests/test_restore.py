@@ -71,7 +71,8 @@ class Restore(RestoreCase):
         self.assertIn("Use --yes", self.run_dhetcd("restore", backup, expect=REFUSED))
         self.assertEqual(states(self.lab), before)
 
-        self.lab.exec("dh1", ["systemd-run", "-q", "-u", "watcher", "-p", "StandardOutput=null", CTL, "watch", "/since"])
+        self.lab.exec("dh1", ["systemd-run", "-q", "-u", "watcher", "-p", "StandardOutput=null",
+                              CTL, "watch", "/since"])
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "reset-failed"])
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "stop", "watcher"], check=False)
         with self.lab.writer() as writer:
