@@ -2,7 +2,8 @@
 
 /* After a restart etcd waits up to two election timeouts to hear from a leader, and serves nobody meanwhile. The only
  * member of a cluster waits in vain, so its timeout is ended for it. From 3.5 on etcd then makes the same checks as
- * after a real timeout. This is not etcd's public API, so it is done only with EarlyElection=yes. Without it the member is merely back later.
+ * after a real timeout. This is not etcd's public API, so it is done only with EarlyElection=yes. Without it the
+ * member is merely back later.
  *
  * This runs as the user etcd, beside the restart, and so reads no file that etcd could not. */
 

@@ -8,7 +8,8 @@
 #include "basic/json-util.h"
 
 /* `data`: {"job": what GetJob returns, "lines": [{"usec", "priority", "message", …}], "gaps": of report_gaps(),
- * "tolerance": of report_tolerance(), "changes": what GetChanges returns; none where that is not allowed}. All text of it is escaped. NULL on OOM. */
+ * "tolerance": of report_tolerance(), "changes": what GetChanges returns; none where that is not allowed}.
+ * All text of it is escaped. NULL on OOM. */
 char *report_html(const json_t *data);
 
 /* report-gaps.c: when the cluster took no writes, where that is known: an array of {"host": the one that was restarted,

@@ -144,7 +144,7 @@ static int unlink_certificate(const Call *c, const json_t *pair, const char *cop
         return replace_file_durable(copy, text, strlen(text));
 }
 
-/* Returns the certificates that the pair has after a line: the present ones, until the new one takes the first place. */
+/* Returns the pair's certificates after a line: the present ones, until the new one takes the first place. */
 static char *certificates_after(const json_t *pair, json_int_t line, const char *cert, const char *key_text) {
         _cleanup_(free_secret_text) char *cert_text = NULL, *all = NULL;
         bool keeps = json_is_true(json_object_get(pair, "trusted"));

@@ -6,20 +6,14 @@
 
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
+#include "jobs/core/hosts.h"
 
 #define RECEIVE_TIMEOUT (5 * USEC_PER_SEC)
 #define RECEIVE_INTERVAL (10 * USEC_PER_MSEC) /* a learner that is in sync needs one round trip and one fsync */
 
-/* The invocation of dh-etcd on the new node; *ret is "" where it is not active. Caller frees. */
-static int invocation(Work *w, char **ret, char **reterr) {
-        _cleanup_(host_facts_done) HostFacts facts = {};
-        int r;
-
-        r = host_describe(work_node(w)->client, CALL_TIMEOUT, &facts, reterr);
-        if (r < 0)
-                return r;
-        *ret = strdup(streq(facts.unit.active_state, "active") ? facts.unit.invocation_id ?: "" : "");
-        return *ret ? 0 : -ENOMEM;
+/* Returns the invocation of dh-etcd in a host's newest facts; "" where it is not active. */
+static const char *invocation_of(const Host *h) {
+        return streq(h->facts.unit.active_state, "active") ? h->facts.unit.invocation_id ?: "" : "";
 }
 
 /* Whether the learner applies an entry that the leader writes now: near the leader's index is also one that was cut off
@@ -53,24 +47,28 @@ static int receives_entries(Work *w, char **reterr) {
         }
 }
 
+/* The host's facts are from before this call, of "start" at the earliest, so one question shows a restart since. */
 int learner_in_sync(Work *w, char **reterr) {
-        _cleanup_free_ char *before = NULL, *after = NULL;
         Host *new = work_node(w);
+        _cleanup_free_ char *before = strdup(invocation_of(new));
         int r;
 
-        r = invocation(w, &before, reterr);
-        if (r < 0)
-                return r;
+        if (!before)
+                return -ENOMEM;
+
         r = cluster_caught_up(w, new, w->config->sync_margin, NULL, NULL, reterr); /* and is that member still */
-        if (r > 0)
-                r = receives_entries(w, reterr);
         if (r <= 0)
                 return r;
-        r = invocation(w, &after, reterr);
+
+        r = receives_entries(w, reterr);
+        if (r <= 0)
+                return r;
+
+        r = describe_host(w, new, reterr);
         if (r < 0)
                 return r;
 
-        if (*before == '\0' || !streq(before, after)) {
+        if (*before == '\0' || !streq(before, invocation_of(new))) {
                 (void) fail(reterr, -EAGAIN, "%s: %s was restarted or is not active", new->address, DH_ETCD_UNIT);
                 return 0;
         }

@@ -61,7 +61,7 @@ static int count_voters(Work *w, void *userdata, char **reterr) {
         return 0;
 }
 
-/* Adds a restart to the note "restarts" of the job's log. The report has it from there when the journal is long rotated. */
+/* Adds a restart to the note "restarts" of the job's log, where the report finds it after the journal is rotated. */
 static int note_restart(Work *w, const char *step, const Host *h, size_t voters, bool outage, char **reterr) {
         _cleanup_json_ json_t *restarts = json_deep_copy(txn_recall(w->transaction, "restarts")) ?: json_array();
         json_t *restart =
@@ -90,7 +90,8 @@ static int note_rejoined(Work *w, const Host *h, char **reterr) {
 }
 
 /* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if EarlyElection= is on, and this is the only member
- * and can be told to elect itself. NULL otherwise, and where that cannot be found out: the restart is then merely slower. Caller frees. */
+ * and can be told to elect itself. NULL otherwise, and where that cannot be found out: the restart is then merely
+ * slower. Caller frees. */
 static json_t *ids_if_alone(Work *w, const Host *h, const Voters *voters) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* More ways to restart members than cluster_rolling_restart() of cluster.h. Each restart is kept in the job's record. */
+/* More ways to restart members than cluster_rolling_restart(). Each restart is kept in the job's record. */
 
 #include "jobs/core/hosts.h"
 

@@ -10,7 +10,7 @@
 #include "jobs/checks/judge.h"
 #include "jobs/cluster/data-check.h"
 #include "jobs/steps/steps.h"
-#include "jobs/view/gather.h"
+#include "jobs/view/gather-beside.h"
 #include "jobs/window.h"
 
 /* An even number is allowed, and said plainly. */
@@ -108,20 +108,21 @@ static bool a_listener_refused(const View *v) {
         return false;
 }
 
-int preflight_survey(Work *w, SurveyFlags flags, View *v) {
-        int r;
-
-        r = view_gather_survey(w, flags, v);
-        if (r < 0)
-                return r;
-
-        /* On a busy host the listener may have started too late, or ended too early. */
+/* On a busy host the listener may have started too late, or ended too early. */
+static int survey_again_if_refused(Work *w, SurveyFlags flags, View *v) {
         if (a_listener_refused(v) && judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "node-unreachable"))
                 return view_gather_survey(w, flags, v);
         return 0;
 }
 
+int preflight_survey(Work *w, SurveyFlags flags, View *v) {
+        int r = view_gather_survey(w, flags, v);
+
+        return r < 0 ? r : survey_again_if_refused(w, flags, v);
+}
+
 static int gather(Work *w, View *v, bool all, char **reterr) {
+        SurveyFlags flags = SURVEY_NEW_NODES | (all ? SURVEY_LINK_SPEED : 0);
         _cleanup_(host_facts_done) HostFacts own = {};
         int r;
 
@@ -156,11 +157,11 @@ static int gather(Work *w, View *v, bool all, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = preflight_survey(w, SURVEY_NEW_NODES | (all ? SURVEY_LINK_SPEED : 0), v);
+        r = view_gather_survey_and_data(w, flags, v);
         if (r < 0)
                 return r;
 
-        return view_compare_data(w, v);
+        return survey_again_if_refused(w, flags, v);
 }
 
 int preflight_gather_all(Work *w, View *v, char **reterr) {

@@ -2,8 +2,9 @@
 #pragma once
 
 /* dhetcd renew. Until the point of no return every member and client trusts the old certificates too, so each host can
- * get its old files back without a restart. The job's own log decides its recovery. Before members with expired certificates are
- * restarted, every host gets the decision too, so that a takeover goes forward; see tests/model/renew.pml. */
+ * get its old files back without a restart. The job's own log decides its recovery. Before members with expired
+ * certificates are restarted, every host gets the decision too, so that a takeover goes forward; see
+ * tests/model/renew.pml. */
 
 #include "jobs/core/work.h"
 

@@ -10,7 +10,7 @@
 #include "jobs/cluster/data-check.h"
 #include "jobs/core/hosts.h"
 #include "jobs/preflight/preflight.h"
-#include "jobs/view/gather.h"
+#include "jobs/view/gather-beside.h"
 #include "steps.h"
 #include "verify.h"
 
@@ -78,11 +78,7 @@ int all_members_judge(Work *w, View *v, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_gather_survey(w, 0, v);
-        if (r < 0)
-                return r;
-
-        r = view_compare_data(w, v);
+        r = view_gather_survey_and_data(w, 0, v);
         if (r < 0)
                 return r;
 

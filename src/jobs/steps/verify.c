@@ -9,7 +9,7 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/cluster/data-check.h"
 #include "jobs/recover/lost-host.h"
-#include "jobs/view/gather.h"
+#include "jobs/view/gather-beside.h"
 #include "steps.h"
 
 #define FAILED_CHECKS "failed-checks" /* a note in the log */
@@ -27,10 +27,6 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_compare_data(w, v);
-        if (r < 0)
-                return r;
-
         r = view_gather_hosts(w, DETAIL_FACTS, v);
         if (r < 0)
                 return r;
@@ -41,7 +37,7 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
                         h->reach = host_is_unreachable(view_host(v, h->address)->error_code) ? REACH_SILENT
                                                                                              : REACH_ANSWERS;
 
-        return view_gather_survey(w, job_traits(w->request->kind)->adds ? SURVEY_KNOWN_LOGINS : 0, v);
+        return view_gather_survey_and_data(w, job_traits(w->request->kind)->adds ? SURVEY_KNOWN_LOGINS : 0, v);
 }
 
 int verify_outcome(Work *w, Moment moment, char **reterr) {
