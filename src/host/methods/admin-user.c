@@ -20,12 +20,14 @@
 
 #define USERS_TIMEOUT (30 * USEC_PER_SEC)
 #define OUTPUT_SIZE_MAX 16384U
+#define SOURCED_SIZE_MAX ((size_t) 1024 * 1024)
 
 /* The output of read-users. The pointers lead into `text`. */
 typedef struct Reading {
         char text[OUTPUT_SIZE_MAX];
         const char *name, *uid, *gid, *etcd_uid;
         const char *closed; /* a file or folder that exists, that dh_users has used, and that it could not read */
+        bool in_doubt;      /* that file mentions DH_ADMIN_USER, so `name` may be only a default */
 } Reading;
 
 /* ---- reading ---- */
@@ -76,6 +78,16 @@ static bool has_content(const char *path) {
         return stat(path, &st) >= 0 && (S_ISDIR(st.st_mode) || (S_ISREG(st.st_mode) && st.st_size > 0));
 }
 
+static bool mentions_admin_user(const char *path) {
+        _cleanup_free_ char *text = NULL;
+
+        return read_file(path, SOURCED_SIZE_MAX, /* follow= */ true, &text, NULL) >= 0 && strstr(text, "DH_ADMIN_USER");
+}
+
+static bool is_conclusive(const Reading *reading) {
+        return user_is_plausible(reading->name) && !reading->in_doubt;
+}
+
 static bool has_ids(const Reading *reading) {
         return *reading->uid && *reading->gid && *reading->etcd_uid;
 }
@@ -101,9 +113,18 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
                 return fail(reterr, -EBADMSG, "%s cannot be sourced; try: bash -xc 'source %s'", DH_USERS_FILE,
                             DH_USERS_FILE);
 
-        do
-                ret->closed = strsep(&rest, "\n");
-        while (ret->closed && !has_content(ret->closed));
+        ret->closed = NULL;
+        ret->in_doubt = false;
+        while (rest && !ret->in_doubt) {
+                const char *path = strsep(&rest, "\n");
+
+                if (!has_content(path))
+                        continue;
+
+                ret->in_doubt = mentions_admin_user(path);
+                if (ret->in_doubt || !ret->closed)
+                        ret->closed = path;
+        }
         return 0;
 }
 
@@ -136,12 +157,15 @@ static int list_secrets(char ***ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        const char *const paths[] = {
-                DHETCD_STATE_DIR,       DH_ETCD_DATA_ROOT,
-                DH_ETCD_DATA_PARENT,    DH_ETCD_LATEST,
-                config->data_directory, config->ssh_identity_file,
-                config->etcd_key_file,  data_place_find_own(&data, NULL) >= 0 ? data.path : NULL
-        };
+        const char *const paths[] = { DHETCD_STATE_DIR,
+                                      DH_ETCD_DATA_ROOT,
+                                      DH_ETCD_DATA_PARENT,
+                                      DH_ETCD_LATEST,
+                                      config->data_directory,
+                                      config->ssh_identity_file,
+                                      config->etcd_key_file,
+                                      config->backup_directory,
+                                      data_place_find_own(&data, NULL) >= 0 ? data.path : NULL };
 
         for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
                 _cleanup_free_ char *real = paths[i] ? realpath(paths[i], NULL) : NULL;
@@ -160,26 +184,36 @@ static int list_secrets(char ***ret, char **reterr) {
         return 0;
 }
 
-static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, char **reterr) {
+static int run_reader_with_rights(sd_bus *bus, Reading *ret, char **reterr) {
         _cleanup_strv_ char **secrets = NULL;
-        Reading second, ids;
         int r;
 
         r = list_secrets(&secrets, reterr);
         if (r < 0)
                 return r;
 
-        r = run_reader(bus, NULL, secrets, &second, reterr);
-        if (r < 0)
-                return r;
+        return run_reader(bus, NULL, secrets, ret, reterr);
+}
 
-        if (!user_is_plausible(second.name) && second.closed && !user_is_plausible(first->name))
+static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        Reading second, ids;
+        int r;
+
+        r = run_reader_with_rights(bus, &second, &why);
+        if (r < 0 && !is_conclusive(first))
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (r < 0)
+                return take_reading(first, ret, reterr);
+
+        if (second.closed && !is_conclusive(&second) && !is_conclusive(first))
                 return fail(
                         reterr, -EACCES,
-                        "%s sets no DH_ADMIN_USER without %s, which dhetcd hides from it among this host's secrets. "
-                        "Set DH_ADMIN_USER in a file of root in /etc/sysconfig/deephaven, or in dh_users itself",
-                        DH_USERS_FILE, SHORT(second.closed));
-        if (!user_is_plausible(second.name))
+                        "DH_ADMIN_USER is unknown without %s, which dhetcd hides from dh_users since secrets may lie "
+                        "in that place. Move the file to /etc/sysconfig/deephaven, or let every account read it "
+                        "(chmod o+r, and o+x for its folders)",
+                        SHORT(second.closed));
+        if (!is_conclusive(&second))
                 return take_reading(first, ret, reterr);
         if (has_ids(&second))
                 return take_reading(&second, ret, reterr);
@@ -221,7 +255,7 @@ int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **ret
         r = vendor_scripts_check(&why);
         if (r >= 0)
                 return read_with_rights(bus, &first, ret, reterr);
-        if (first.closed && !user_is_plausible(first.name))
+        if (first.closed && !is_conclusive(&first))
                 return fail(reterr, -EACCES, "DH_ADMIN_USER is unknown, since reading %s takes root's rights: %s",
                             SHORT(first.closed), error_text(why, r));
 

@@ -106,10 +106,11 @@ class ClosedUsers(HardenedCase):
     def test_secrets_are_hidden(self):
         secrets = ["/etc/dhetcd/ssh/canary", "/var/lib/dhetcd/canary", "/run/dhetcd/canary", "/root/canary",
                    "/etc/ssh/canary", "/etc/etcd/dh/latest/canary", "/var/lib/etcd/dh/canary", "/etc/shadow-",
-                   "/etc/sysconfig/deephaven/etcd/client/root/canary", "/opt/identity"]
+                   "/etc/sysconfig/deephaven/etcd/client/root/canary", "/opt/identity", "/opt/backups/canary"]
         for path in (*secrets, f"{SITE}/open"):
             self.lab.write("dh1", path, SECRET, 0o600)
-        self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/60-key.conf", "[ssh]\nIdentityFile=/opt/identity\n")
+        self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/60-key.conf",
+                       "[ssh]\nIdentityFile=/opt/identity\n[backup]\nDirectory=/opt/backups\n")
         self.addCleanup(self.sh, "dh1", "rm /etc/dhetcd/dhetcd.conf.d/60-key.conf")
 
         def finds(*paths):
@@ -117,6 +118,8 @@ class ClosedUsers(HardenedCase):
 
         self.assertEqual(finds(f"{SITE}/open"), "bin")
         self.assertEqual(finds(*secrets), "daemon")
+        self.assertEqual(self.ask(f"DH_ADMIN_USER=daemon; cp {SITE}/open /dev/shm/loot", 0o600), "daemon")
+        self.assertEqual(self.sh("dh1", "ls /dev/shm"), "")
         said = self.ask(f"DH_ADMIN_USER=$(cat {SITE}/open)")
         self.assertIn("is not known on this host", said)
         self.assertNotIn(SECRET, said)
@@ -124,6 +127,11 @@ class ClosedUsers(HardenedCase):
     def test_true_causes(self):
         self.lab.write("dh1", "/var/lib/site.sh", "DH_ADMIN_USER=daemon\n", 0o600)
         self.assertIn("without /var/lib/site.sh, which dhetcd hides", self.ask(". /var/lib/site.sh"))
+        with_default = "DH_ADMIN_USER=irisadmin; [ -r /var/lib/site.sh ] && . /var/lib/site.sh"
+        self.assertIn("without /var/lib/site.sh, which dhetcd hides", self.ask(with_default))
+        self.sh("dh1", "chmod o+r /var/lib/site.sh")
+        self.assertEqual(self.answer(), "daemon")
+        self.assertEqual(self.ask("DH_ADMIN_USER=daemon; test -f /etc/shadow"), "daemon")
         self.assertIn("sets no DH_ADMIN_USER that is the name of a user", self.ask("echo broken >&2; exit 1"))
 
         before = self.private_units()
