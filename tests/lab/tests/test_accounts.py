@@ -9,7 +9,7 @@ import threading
 import time
 import unittest
 
-from support import SUCCEEDED, FOUND, REFUSED, ROLLED_BACK, LabCase, When, address, members, prepare_operators, states
+from support import CONF, SUCCEEDED, FOUND, REFUSED, ROLLED_BACK, LabCase, When, address, members, prepare_operators, states
 
 CLIENT = "/etc/sysconfig/deephaven/etcd/client/root"
 USERS = "/usr/illumon/latest/bin/dh_users"
@@ -209,6 +209,7 @@ class Exposure(AccountCase):
 
     def test_all_kinds(self):
         """Those too that live for a moment; "FillDataDirectory" is in AccountsRescue."""
+        self.lab.write("dh1", CONF, "[job]\nEarlyElection=yes\n")
         with Units(self.lab) as units, Units(self.lab, "dh2") as there:
             self.assertEqual(self.dhetcd("plan", address(2)).returncode, SUCCEEDED)
             self.assertIn(self.dhetcd("doctor").returncode, (SUCCEEDED, FOUND))
