@@ -316,6 +316,22 @@ class Install(InstallerCase):
         self.assertEqual(len(self.job_files("dh1")), jobs)
 
 
+class GrowOtherAddress(InstallerCase):
+    seconds = 8
+    lab_options = {"hosts": 2, "members": 1}
+
+    def test_host_known_by_another_address(self):
+        """The installer reaches the host on another network than etcd will."""
+        self.lab.exec("dh2", ["ip", "address", "add", "10.128.1.99/24", "dev", "host0"])
+        self.lab.write("dh1", CNF, cnf(1, generated=False) + "DH_NODE_2_NAME=dh2\nDH_NODE_2_ROLE_ETCD=false\n")
+        key = next(x for x in self.lab.read("dh1", "/etc/ssh/ssh_known_hosts").splitlines() if x.startswith("dh2,"))
+        self.lab.exec("dh1", ["tee", "-a", "/etc/ssh/ssh_known_hosts"], input=f"10.128.1.99 {key.split(' ', 1)[1]}\n")
+        self.lab.break_script("dh1", "master_install", "fail")
+        self.dhetcd("grow", f"--installer-dir={DIR}", "10.128.1.99")
+        self.assertIn("DH_NODE_2_ROLE_ETCD=true", self.lab.read("dh1", CNF))
+        self.assertNotIn("DH_NODE_3", self.lab.read("dh1", CNF))
+
+
 class GrowWhole(InstallerCase):
     """The vendor's page from its first to its last step: an operator who is not root, over ssh users who are not."""
 
@@ -366,18 +382,6 @@ class GrowWhole(InstallerCase):
         self.lab.fix("dh2")
         self.assertEqual(self.job(job)["state"], "rolled-back")
         self.assert_unchanged(before, list_before)
-
-    def test_grow_a_host_known_by_another_address(self):
-        """The installer reaches the host on another network than etcd will."""
-        self.addCleanup(self.new_lab)
-        self.lab.exec("dh2", ["ip", "address", "add", "10.128.1.99/24", "dev", "host0"])
-        self.lab.write("dh1", CNF, cnf(1, generated=False) + "DH_NODE_2_NAME=dh2\nDH_NODE_2_ROLE_ETCD=false\n")
-        key = next(x for x in self.lab.read("dh1", "/etc/ssh/ssh_known_hosts").splitlines() if x.startswith("dh2,"))
-        self.lab.exec("dh1", ["tee", "-a", "/etc/ssh/ssh_known_hosts"], input=f"10.128.1.99 {key.split(' ', 1)[1]}\n")
-        self.lab.break_script("dh1", "master_install", "fail")
-        self.dhetcd("grow", f"--installer-dir={DIR}", "10.128.1.99")
-        self.assertIn("DH_NODE_2_ROLE_ETCD=true", self.lab.read("dh1", CNF))
-        self.assertNotIn("DH_NODE_3", self.lab.read("dh1", CNF))
 
     def test_grow(self):
         before, list_before = states(self.lab), members(self.lab)
