@@ -302,7 +302,9 @@ static int method_recover_all(sd_bus_message *message, void *userdata, sd_bus_er
 
 /* What a list has of each. */
 static int list_job(json_t *list, const json_t *job, unsigned position) {
-        static const char *const keys[] = { "job", "nodes", "state", "queued_usec", "ended_usec", "text", "host" };
+        static const char *const keys[] = {
+                "job", "kind", "nodes", "state", "queued_usec", "ended_usec", "text", "host"
+        };
         json_t *entry = json_pack("{si}", "position", (int) position);
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++)

@@ -66,6 +66,18 @@ static char *path_to_allow(const char *path) {
         return TAKE_PTR(folder);
 }
 
+/* What a script keeps in a home directory is a cache or a log, and can be discarded. */
+static char *advise_on_home(const Config *config, const char *line, const char *path, const char *allowed) {
+        const char *present = config->script_copy_paths ?: "";
+        bool is_folder = !streq(allowed, path) || strstr(line, "directory");
+
+        return format(
+                "It could not write %s, since scripts see a read-only file system. With CopyPaths= it writes to a "
+                "copy. Run on every node: %s %s && mkdir -p " DROP_IN_FOLDER
+                " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
+                path, is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed);
+}
+
 /* Returns a sentence with the setting that lets the script write, or NULL if that is not the cause. Caller frees. */
 static char *advise_on_paths(const Config *config, const char *unit) {
         _cleanup_free_ char *line = find_complaint(unit), *path = NULL, *allowed = NULL;
@@ -79,6 +91,9 @@ static char *advise_on_paths(const Config *config, const char *unit) {
         if (!allowed)
                 return strdup("It met a read-only file system. Name what it needs to write in WritePaths= of the "
                               "section [scripts] in /etc/dhetcd/dhetcd.conf, on every node");
+
+        if (path_is_below(allowed, "/root") || path_is_below(allowed, "/home"))
+                return advise_on_home(config, line, path, allowed);
 
         return format("It could not write %s, since scripts see a read-only file system. WritePaths= allows that, with "
                       "a snapshot for the rollback; CopyPaths= would discard the changes. Run on every node: "

@@ -106,11 +106,6 @@ static int script_unit_message(const Call *c, const Script *s, const char *unit,
         /* What a root shell of an operator has, and DH_ADMIN_USER as "source dh_users" sets it. */
         unit_property(&p, "Environment", "as", 5, user, "HOME=/root", "USER=root", "LOGNAME=root", folders);
         unit_property_writable(&p, around->writable);
-        /* Of two settings for the same path the read-only one wins, so ProtectHome= would keep root's home read-only. */
-        if (strv_contains(around->writable, "/root"))
-                unit_property(&p, "ReadOnlyPaths", "as", 2, "-/home", "-/run/user");
-        else
-                unit_property(&p, "ProtectHome", "s", "read-only");
         add_copies(&p, around->copies, around->copied);
         if (s->stage)
                 add_copies(&p, around->copies, s->stage->roots);
@@ -178,7 +173,17 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
         if (strv_append(&around->writable, LOGS) < 0 || strv_append(&around->writable, LOCKS) < 0)
                 return -ENOMEM;
 
-        return elsewhere_folders(around->elsewhere, &around->writable);
+        r = elsewhere_folders(around->elsewhere, &around->writable);
+        if (r < 0)
+                return r;
+
+        /* ProtectHome= keeps these read-only, for the script and for the undo. */
+        if (strv_contains(around->writable, "/root") || strv_contains(around->writable, "/home"))
+                return fail(
+                        reterr, -EPERM,
+                        "WritePaths= would make all of /root or /home writable. Name a folder there that exists, or "
+                        "use CopyPaths=");
+        return 0;
 }
 
 static int copy_package(const char *package, const char *folder, char **reterr) {

@@ -13,6 +13,7 @@
 
 #define DROP_IN_FOLDER "/run/systemd/system/" DH_ETCD_UNIT ".d"
 #define ORDINARY_START_USEC (10 * USEC_PER_SEC)
+#define EMPTY_DATABASE_MAX (256U * 1024U)
 #define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
 #define INTERVAL (500 * USEC_PER_MSEC)
 
@@ -62,22 +63,21 @@ int transfer_restore_timeout(const Call *c, char **reterr) {
 static int add_size(int fd, const char *path, const struct stat *st, void *userdata) {
         uint64_t *bytes = userdata;
 
-        if (S_ISREG(st->st_mode))
+        if (S_ISREG(st->st_mode) && !strstr(path, "/wal")) /* the WAL has its size from the start */
                 *bytes += (uint64_t) st->st_blocks * 512;
         return 0;
 }
 
 /* Only a new maximum counts, so that an etcd that fails and begins again and again is given up. */
-static bool has_grown(TransferWatch *w) {
+static void measure(TransferWatch *w) {
         uint64_t bytes = 0;
 
         (void) (data_owner_each(w->data.path, add_size, &bytes, NULL) < 0); /* etcd may just have renamed a file */
         if (bytes <= w->bytes)
-                return false;
+                return;
 
         w->bytes = bytes;
         w->grown = now_boot();
-        return true;
 }
 
 static void note_long_transfer(TransferWatch *w) {
@@ -98,7 +98,8 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         TransferWatch *w = userdata;
         int r;
 
-        if (has_grown(w) && !w->is_long && now_boot() >= w->begun + ORDINARY_START_USEC)
+        measure(w);
+        if (!w->is_long && w->bytes > EMPTY_DATABASE_MAX && now_boot() >= w->begun + ORDINARY_START_USEC)
                 note_long_transfer(w);
 
         if (now_boot() >= w->grown + w->stall_timeout) {

@@ -16,7 +16,7 @@ typedef struct TransferWatch {
         DataPlace data;
         uint64_t bytes;
         uint64_t begun, grown; /* CLOCK_BOOTTIME */
-        bool is_long;          /* data still arrived after an ordinary start would have ended */
+        bool is_long;          /* data has arrived, and an ordinary start would have ended */
         bool stalled;
         sd_event_source *timer;
 } TransferWatch;
