@@ -121,7 +121,7 @@ the same options, add their nodes to it and return it. See *dhetcd-add@.service*
 	Returns at once, with an array of the jobs that run now. polkit: *org.dhetcd1.rollback*
 
 *ListJobs*() → (_s_ json)
-	An array of objects: *job*, *nodes*, *state*, *queued_usec*, *ended_usec* (0: not yet), *text*, *position* among those that wait (0: it
+	An array of objects: *job*, *kind*, *nodes*, *state*, *queued_usec*, *ended_usec* (0: not yet), *text*, *position* among those that wait (0: it
 	does not), and *host*, the address of the job's host, null for this one. A job of another host that took part of this one is
 	"succeeded" or "rolled-back", or "locked" as long as it has locked this host. A job whose record is damaged, or of a newer format, is
 	"unreadable".
