@@ -150,7 +150,7 @@ static uint64_t bytes_of(int64_t fact) {
         return fact > 0 ? (uint64_t) fact : 0;
 }
 
-/* Returns what a restore puts into dhetcd's state directory: the delivered backup and, on the job's host, the present data. */
+/* Returns what a restore puts into dhetcd's state directory: the backup and, on the job's host, the present data. */
 static uint64_t bytes_in_state(const Examiner *e, const ViewHost *h) {
         bool saves = h->this_host && e->view->cluster.source == LIST_OF_QUORUM && !h->facts.backup_directory.path;
 
