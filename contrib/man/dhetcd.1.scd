@@ -305,7 +305,7 @@ stands for several addresses, or for two members, is refused. So is an IPv4 addr
 An option is refused (exit code 2) by a verb that does not take it.
 
 *--no-wait*
-	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: refuse when another job runs or waits (exit code 75) instead of waiting for it.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: refuse when another job runs or waits (exit code 75) instead of waiting for it.
 	What is scheduled is refused at its date. *grow*, *replace* and *remove* are always refused then.
 	A job that was begun on another host and has locked this one, or one that is to be changed, is waited for as well; with this option the new
 	one is refused (exit code 1). Where the cluster has changed meanwhile, it is examined again before anything is done.
@@ -314,20 +314,20 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
 
 *--restart=*_needed_|_always_
-	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: restart running members only where they have to trust a new CA, or all of them, as the vendor's page does.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: restart running members only where they have to trust a new CA, or all of them, as the vendor's page does.
 
 *--move-data-aside*
-	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: when the new node has a data directory that is in use, move it aside instead of refusing. It is never
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: when the new node has a data directory that is in use, move it aside instead of refusing. It is never
 	deleted.
 
 *--require-odd*
-	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: refuse when the cluster would end with an even number of members. Otherwise that is a warning.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: refuse when the cluster would end with an even number of members. Otherwise that is a warning.
 
 *--on=*_DATE_
 	With *schedule*: when, a calendar event of *systemd.time*(7). *systemd-analyze calendar* shows what one means.
 
 *--until=*_HH:MM_[_:SS_]
-	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: the end of the window, the first time this host's clocks show it. No step is begun that,
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: the end of the window, the first time this host's clocks show it. No step is begun that,
 	with all that follow it up to the promotion, would not end in it: *plan* shows what each is thought to take, and once
 	the backup has shown how fast the data can be read, that counts. What is not promoted at its end is rolled back.
 	Waiting for another job ends with it, too. After the promotion there is no end. With *grow* the installer, before and after it, takes its own
@@ -441,7 +441,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 outcome is printed.
 
 *--policy=*_all_|_keep_
-	With *add*, *plan*, *check*, *schedule*, *grow* and *replace*: deprecated, as is the verb "settle" for *recover*; both are of dhetcd
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: deprecated, as is the verb "settle" for *recover*; both are of dhetcd
 	0.1.0. With _keep_, *add* runs one job for each node. See _/usr/share/doc/dhetcd/upgrading.md_.
 
 # EXIT STATUS

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 basic_sources = files(
-  'config.c', 'error.c', 'event.c', 'job-kind.c', 'node-name.c',
+  'config.c', 'error.c', 'event.c', 'job-kind.c', 'names/node-name.c',
   'process.c', 'string-util.c', 'text-diff.c', 'time-of-day.c',
   'files/digest.c', 'files/fs.c', 'files/json-file.c', 'files/replaceable.c', 'files/untrusted-path.c', 'files/xattr.c',
   'tls/certificates.c')

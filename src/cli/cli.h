@@ -45,6 +45,7 @@ typedef struct Args {
         bool retry;                /* at each date, until it is done */
         bool scheduled;            /* run by dhetcd-scheduled@.service */
         const char *fingerprint;   /* trust */
+        char *bad_name;            /* why the name of a node was refused; NULL: none was */
         const char *old;           /* replace: the member that leaves */
         char **request;            /* the options of a request, as they were given: "--until=05:00" */
         json_t *options;           /* and as StartJob takes them; NULL: none */
@@ -90,6 +91,7 @@ int verb_restore(int argc, char **argv);
 
 /* client.c: org.dhetcd1.Manager of this host. These print failures to standard error and return an exit code. */
 int client_open(sd_bus **ret);
+int client_check_names(void);     /* fails if a name was refused; client_open() does too */
 int client_connect(sd_bus **ret); /* the same, silent, as an errno */
 int client_check_host(void);      /* what -H names; an exit code */
 /* Opens the bus, starts the password agent, and creates a method call. */

@@ -84,9 +84,23 @@ int client_connect(sd_bus **ret) {
         return args.host ? connect_remote(ret) : sd_bus_open_system(ret);
 }
 
-int client_open(sd_bus **ret) {
-        int r = client_connect(ret);
+int client_check_names(void) {
+        if (!args.bad_name)
+                return EXIT_DONE;
 
+        fputs("dhetcd: ", stderr);
+        print_clean(stderr, args.bad_name);
+        fputc('\n', stderr);
+        return EXIT_FAILED;
+}
+
+int client_open(sd_bus **ret) {
+        int r;
+
+        if (client_check_names() != EXIT_DONE)
+                return EXIT_FAILED;
+
+        r = client_connect(ret);
         if (r < 0 && args.host) {
                 fprintf(stderr, "dhetcd: ssh cannot be run: %s\n", strerror(-r));
                 return EXIT_FAILED;

@@ -11,7 +11,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
-#include "node-names.h"
+#include "nodes/node-names.h"
 #include "pager.h"
 #include "v0/v0.h"
 

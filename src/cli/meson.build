@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 executable('dhetcd',
   'client.c', 'dhetcd.c', 'follow.c', 'job-text.c', 'journal-follow.c', 'live.c', 'offers.c', 'options.c', 'output.c',
-  'node-names.c', 'pager.c', 'password-agent.c', 'rehearsal.c', 'table.c', 'v0/v0.c',
+  'nodes/node-names.c', 'pager.c', 'password-agent.c', 'nodes/rehearsal.c', 'table.c', 'v0/v0.c',
   'report/report-gaps.c', 'report/report-svg.c', 'report/report-tolerance.c', 'report/report.c',
   'verbs/backup/backup-export.c', 'verbs/backup/backup-request.c', 'verbs/backup/verb-backup.c',
   'verbs/backup/verb-restore.c',

@@ -79,8 +79,8 @@ static int check_absolute_link(const char *path, const char *target, char **rete
         return 0;
 }
 
-/* A relative link's ".." may only lead it, and not above the top directory. With no entry below a link (package_check_tree())
- * its own directory is a real one, and so no chain of links gets out. */
+/* A relative link's ".." may only lead it, and not above the top directory. With no entry below a link
+ * (package_check_tree()) its own directory is a real one, and so no chain of links gets out. */
 static int check_link(const char *path, const char *target, char **reterr) {
         size_t above = 0; /* directories between the top and the link: what ".." may climb */
         bool down = false;

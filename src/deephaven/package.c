@@ -68,8 +68,8 @@ static bool begins_with(const char *list, const char *start) {
         return strncmp(list, start, n) == 0 && (list[n] == ',' || list[n] == '\0');
 }
 
-/* A generator may give each node a list that ends with that node, so one list may be the beginning of another. *cluster is
- * the longest initial-cluster so far. */
+/* A generator may give each node a list that ends with that node, so one list may be the beginning of another. *cluster
+ * is the longest initial-cluster so far. */
 static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, char **reterr) {
         int r;
 

@@ -5,11 +5,11 @@
  * everything else in it is the vendor's. Read and rewritten in memory with libarchive, never extracted by us: the
  * vendor's own script unpacks it.
  *
- * What we accept (else -EBADMSG, with the entry's name): gzip'd tar of one gzip member with a right checksum; regular
+ * * What we accept (else -EBADMSG, with the entry's name): gzip'd tar of one gzip member with a right checksum; regular
  * files, directories, relative symlinks that stay inside dh-etcd/, and absolute ones, which in a client's folder must
  * lead to the vendor's client files; no absolute path, no "..", no device, no hard link but to an earlier file, which
- * is read as a copy; nothing setuid, no setgid file, nothing below a symlink; names in plain ASCII; at most 4,096 entries, 16 MiB
- * packed, 64 MiB unpacked, depth 16; no entry twice. A "./" in front of dh-etcd/ is fine. */
+ * is read as a copy; nothing setuid, no setgid file, nothing below a symlink; names in plain ASCII; at most 4,096
+ * entries, 16 MiB packed, 64 MiB unpacked, depth 16; no entry twice. A "./" in front of dh-etcd/ is fine. */
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -27,7 +27,8 @@ char *data_directory_movable(const char *path);
 /* Returns PATH.dhetcd-TAG, where that goes when it is moved. */
 char *data_directory_aside(const char *path, const char *tag);
 
-/* Returns the folder inside the data directory in which a rehearsal keeps its scratch data. Only that is ever deleted. */
+/* Returns the folder inside the data directory in which a rehearsal keeps its scratch data. Only that is ever
+ * deleted. */
 char *data_directory_scratch(const char *path, const char *job);
 int data_directory_remove_scratch(const char *path, const char *job, char **reterr) _must_check_;
 

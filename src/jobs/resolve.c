@@ -6,7 +6,7 @@
 #include <netdb.h>
 
 #include "basic/error.h"
-#include "basic/node-name.h"
+#include "basic/names/node-name.h"
 #include "jobs/view/gather.h"
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)

@@ -214,7 +214,7 @@ static const struct {
           "source ",
           false,
           { { "hosts.1.admin", "null" }, { "hosts.1.admin_error", "'sets no DH_ADMIN_USER'" } } },
-        { "admin-user-differs", "10.0.0.2", "81", "id iris", false, { { "hosts.1.admin.uid", "81" } } },
+        { "admin-user-differs", "10.0.0.2", "other", "dh_users", false, { { "hosts.1.admin.user", "'other'" } } },
         { "learner-state-new", "10.0.0.2", "initial-cluster-state: new", "existing", false, { LEARNER } },
         { "learner-data-left",
           "10.0.0.2",

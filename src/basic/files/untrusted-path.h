@@ -9,8 +9,8 @@
 
 #include "basic/cleanup.h"
 
-/* A link cannot be edited, only replaced. So whoever owns it, it counts as root's if nobody else may write the directory
- * that it is in, or any above. `link` is its path, without other links. */
+/* A link cannot be edited, only replaced. So whoever owns it, it counts as root's if nobody else may write the
+ * directory that it is in, or any above. `link` is its path, without other links. */
 bool link_is_of_root(const char *link);
 
 /* The path without symlinks. Those of root (or of our own user) are followed, one of somebody else is -EPERM. What is

@@ -389,6 +389,8 @@ int verb_trust(int argc, char **argv) {
                 return usage("trust needs the address of one host, or --list");
         if (args.fingerprint && (strncmp(args.fingerprint, "SHA256:", 7) != 0 || args.remove))
                 return usage("--fingerprint= takes SHA256:… as ssh-keygen -l prints it, and goes with trust HOST only");
+        if (client_check_names() != EXIT_DONE)
+                return EXIT_FAILED;
         if (address_check(t.address) < 0) {
                 fprintf(stderr, "dhetcd: '");
                 print_clean(stderr, t.address);

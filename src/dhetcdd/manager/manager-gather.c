@@ -6,7 +6,7 @@
  * were started. */
 
 #include "basic/error.h"
-#include "basic/node-name.h"
+#include "basic/names/node-name.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"
 #include "manager-internal.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Probe, Plan, Examine and Resolve: read-only questions that need etcd and other hosts, which this daemon does not speak to.
- * A transient unit with a worker does, in a sandbox that lets it write nothing but its own runtime directory; it
- * writes its answer, one line of JSON, to a file. */
+/* Probe, Plan, Examine and Resolve: read-only questions that need etcd and other hosts, which this daemon does not
+ * speak to. A transient unit with a worker does, in a sandbox that lets it write nothing but its own runtime directory;
+ * it writes its answer, one line of JSON, to a file. */
 
 #include "basic/error.h"
-#include "basic/node-name.h"
+#include "basic/names/node-name.h"
 #include "basic/files/fs.h"
 #include "bus/names.h"
 #include "bus/unit-run.h"

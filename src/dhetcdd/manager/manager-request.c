@@ -5,7 +5,7 @@
  */
 
 #include "basic/error.h"
-#include "basic/node-name.h"
+#include "basic/names/node-name.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "bus/names.h"

@@ -168,8 +168,8 @@ static bool is_rehearsal(const Call *c) {
         return job_kind_from_string(json_get_string(json_object_get(plan, "job"), "kind")) == JOB_REHEARSE;
 }
 
-/* A rehearsal touches etcd only on a host whose data directory it has prepared. Elsewhere an operator may start or stop a
- * member meanwhile, which must last. */
+/* A rehearsal touches etcd only on a host whose data directory it has prepared. Elsewhere an operator may start or stop
+ * a member meanwhile, which must last. */
 static int undo_files_only(const Call *c, char **reterr) {
         int changed, r;
 

@@ -101,8 +101,8 @@ int elsewhere_add(char ***paths, const char *path, const Config *config, char **
         return add_root(paths, real);
 }
 
-/* Adds the unit files, drop-ins and links that have etcd in their name, but dh-etcd's usual ones and dhetcd's own. A link
- * is added itself. Debian 11 has a /lib that is no link. */
+/* Adds the unit files, drop-ins and links that have etcd in their name, but dh-etcd's usual ones and dhetcd's own. A
+ * link is added itself. Debian 11 has a /lib that is no link. */
 static int add_unit_files(char ***paths) {
         static const char patterns[] = "{/etc/systemd/system{,/*},{/usr,}/lib/systemd/system}/*etcd*";
         _cleanup_(globfree) glob_t found = {};

@@ -60,24 +60,33 @@ int transfer_restore_timeout(const Call *c, char **reterr) {
 
 /* ---- the watch ---- */
 
-static int add_size(int fd, const char *path, const struct stat *st, void *userdata) {
-        uint64_t *bytes = userdata;
+static int add_file(int fd, const char *path, const struct stat *st, void *userdata) {
+        Received *received = userdata;
 
-        if (S_ISREG(st->st_mode) && !strstr(path, "/wal")) /* the WAL has its size from the start */
-                *bytes += (uint64_t) st->st_blocks * 512;
+        if (!S_ISREG(st->st_mode))
+                return 0;
+
+        /* A file of the WAL has its size from the start. */
+        if (!strstr(path, "/wal"))
+                received->bytes += (uint64_t) st->st_blocks * 512;
+        else if (streq(strrchr(path, '.'), ".wal") && st->st_mtime > received->logged)
+                received->logged = st->st_mtime;
         return 0;
 }
 
 /* Only a new maximum counts, so that an etcd that fails and begins again and again is given up. */
 static void measure(TransferWatch *w) {
-        uint64_t bytes = 0;
+        Received now = {};
 
-        (void) (data_owner_each(w->data.path, add_size, &bytes, NULL) < 0); /* etcd may just have renamed a file */
-        if (bytes <= w->bytes)
-                return;
-
-        w->bytes = bytes;
-        w->grown = now_boot();
+        (void) (data_owner_each(w->data.path, add_file, &now, NULL) < 0); /* etcd may just have renamed a file */
+        if (now.bytes > w->received.bytes) {
+                w->received.bytes = now.bytes;
+                w->grown = now_boot();
+        }
+        if (now.logged > w->received.logged) {
+                w->received.logged = now.logged;
+                w->grown = now_boot();
+        }
 }
 
 static void note_long_transfer(TransferWatch *w) {
@@ -99,7 +108,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         int r;
 
         measure(w);
-        if (!w->is_long && w->bytes > EMPTY_DATABASE_MAX && now_boot() >= w->begun + ORDINARY_START_USEC)
+        if (!w->is_long && w->received.bytes > EMPTY_DATABASE_MAX && now_boot() >= w->begun + ORDINARY_START_USEC)
                 note_long_transfer(w);
 
         if (now_boot() >= w->grown + w->stall_timeout) {

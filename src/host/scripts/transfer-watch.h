@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* etcd is ready only once it has its data, which takes long where the database is large or the link is slow. While a new
- * member starts, its data directory is watched: as long as that grows, neither dhetcd nor systemd gives up. */
+/* etcd is ready only once it has its data, which takes long where the database is large or the link is slow. While a
+ * new member starts, its data directory is watched: as long as that grows, neither dhetcd nor systemd gives up. */
 
 #include <systemd/sd-event.h>
 
 #include "disk/data-place.h"
 #include "host/method.h"
 
+typedef struct Received {
+        uint64_t bytes; /* of the database, and of a snapshot that is arriving */
+        time_t logged;  /* when an entry was last written to the WAL */
+} Received;
+
 typedef struct TransferWatch {
         const Call *call;
         const char *unit; /* is stopped when the transfer stalls */
         uint64_t stall_timeout;
         DataPlace data;
-        uint64_t bytes;
+        Received received;
         uint64_t begun, grown; /* CLOCK_BOOTTIME */
         bool is_long;          /* data has arrived, and an ordinary start would have ended */
         bool stalled;

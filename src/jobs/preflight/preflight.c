@@ -33,7 +33,8 @@ static int check_parity(Work *w, char **reterr) {
 }
 
 /* Unless all findings are wanted, the view is judged three times as it grows, so that a cause is reported without its
- * consequences: a member that is dead before the silence of its host, and a host that is off before its closed ports. */
+ * consequences: a member that is dead before the silence of its host, and a host that is off before its closed
+ * ports. */
 static int judge_so_far(Work *w, const View *v, bool all, char **reterr) {
         return all ? 0 : judge_refusals(w, v, MOMENT_PREFLIGHT, reterr);
 }

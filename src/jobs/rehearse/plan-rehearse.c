@@ -237,7 +237,7 @@ static int roll_back_apply(void *world, char **reterr) {
 
 #define ALL_HOSTS (CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW)
 
-static const Step preflight = {
+static const Step step_rehearse_preflight = {
         .name = "preflight",
         .title = "Checking the cluster and every host",
         .asks = ALL_HOSTS,
@@ -245,7 +245,7 @@ static const Step preflight = {
         .apply = preflight_apply,
 };
 
-static const Step generate = {
+static const Step step_rehearse_generate = {
         .name = "generate",
         .title = "Generating the configuration package for all nodes, on copies",
         .changes = CHANGES_THIS_HOST,
@@ -253,7 +253,7 @@ static const Step generate = {
         .apply = generate_apply,
 };
 
-static const Step unpack = {
+static const Step step_rehearse_unpack = {
         .name = "unpack",
         .title = "Unpacking the package on the new nodes; their client folders stay",
         .changes = CHANGES_NEW,
@@ -269,14 +269,14 @@ static int configure_apply(void *world, char **reterr) {
         return r < 0 ? problems_end_trial(world, TRIAL_UNPACK, r, reterr) : 0;
 }
 
-static const Step configure = {
+static const Step step_rehearse_configure = {
         .name = "scratch",
         .title = "Configuring the new nodes as an empty cluster of their own",
         .changes = CHANGES_NEW,
         .apply = configure_apply,
 };
 
-static const Step start = {
+static const Step step_rehearse_start = {
         .name = "start",
         .title = "Starting etcd on the new nodes",
         .changes = CHANGES_NEW,
@@ -284,21 +284,23 @@ static const Step start = {
         .apply = start_apply,
 };
 
-static const Step gate = {
+static const Step step_rehearse_gate = {
         .name = "gate",
         .title = "Checking clients, peers and settings as the addition would leave them",
         .asks = ALL_HOSTS,
         .apply = gate_apply,
 };
 
-static const Step roll_back = {
+static const Step step_rehearse_roll_back = {
         .name = "roll-back",
         .title = "Restoring and releasing every host",
         .asks = ALL_HOSTS,
         .apply = roll_back_apply,
 };
 
-static const Step *const rehearse[] = { &preflight, &step_lock, &generate, &unpack,
-                                        &configure, &start,     &gate,     &roll_back };
+static const Step *const rehearse[] = { &step_rehearse_preflight, &step_lock,
+                                        &step_rehearse_generate,  &step_rehearse_unpack,
+                                        &step_rehearse_configure, &step_rehearse_start,
+                                        &step_rehearse_gate,      &step_rehearse_roll_back };
 
 const Plan plan_rehearse = { .steps = rehearse, .n = ELEMENTSOF(rehearse) };

@@ -257,7 +257,8 @@ int scratch_start(Work *w, char **reterr) {
 
 /* ---- the view ---- */
 
-/* The survey finds out whether they really answer. They have no ID in the real cluster, so their place stands for one. */
+/* The survey finds out whether they really answer. They have no ID in the real cluster, so their place stands for
+ * one. */
 int scratch_add_members(const Work *w, View *v) {
         ViewCluster *c = &v->cluster;
 

@@ -7,8 +7,9 @@
 #include "jobs/core/work.h"
 #include "jobs/view/view.h"
 
-/* The scratch cluster has no data and no passwords, so no client of the real cluster may get to it. Returns etcd's usual
- * client port only if it is certain that no client looks for etcd on a new node. The view has the preflight's survey. */
+/* The scratch cluster has no data and no passwords, so no client of the real cluster may get to it. Returns etcd's
+ * usual client port only if it is certain that no client looks for etcd on a new node. The view has the preflight's
+ * survey. */
 uint16_t scratch_choose_port(const Work *w, const View *v);
 
 /* Edits config.yaml on the new nodes, after "unpack". */

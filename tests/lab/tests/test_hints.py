@@ -159,8 +159,8 @@ class Hints(LabCase):
             done = self.dhetcd(word)
             self.assertEqual((done.returncode, done.stderr), (USAGE, f"dhetcd: Unknown command '{word}'. Did you mean '{verb}'?\n"))
             self.assertIn(self.dhetcd(verb).returncode, (SUCCEEDED, FOUND))
-        done = self.dhetcd("add", "dh3")
-        self.assertEqual(done.stderr, "dhetcd: 'dh3' is not an IP address; use for example 10.128.1.150\n")
+        done = self.dhetcd("add", "dh 3")
+        self.assertEqual(done.stderr, "dhetcd: 'dh 3' is not an IP address or a host name; use for example 10.128.1.150\n")
 
 
 if __name__ == "__main__":

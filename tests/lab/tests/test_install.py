@@ -306,7 +306,7 @@ class Install(InstallerCase):
                                  (["install", at, "x"], USAGE, "Too many arguments"),
                                  (["grow", at], USAGE, "Too few arguments"),
                                  (["grow", address(2)], USAGE, "--installer-dir="),
-                                 (["grow", at, "dh2"], REFUSED, "'dh2' is not an IP address"),
+                                 (["grow", at, "dh 2"], REFUSED, "'dh 2' is not an IP address"),
                                  (["grow", at, address(2), address(2)], REFUSED, "named twice"),
                                  (["grow", at, address(1)], REFUSED, "this host's own address")):
             with self.subTest(argv=argv):

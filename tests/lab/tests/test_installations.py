@@ -171,7 +171,7 @@ class SlowLink(InstallationCase):
     def setUp(self):
         super().setUp()
         self.sh("dh1", f"""for i in $(seq 8); do head -c 750000 /dev/urandom | base64 -w0 | {ETCDCTL} put big$i; done
-            printf '[job]\\nStepTimeoutSec=25\\n' >/etc/dhetcd/dhetcd.conf.d/short.conf""")
+            printf '[job]\\nStepTimeoutSec=30\\n' >/etc/dhetcd/dhetcd.conf.d/short.conf""")
         self.sh("dh2", r"sed -i 's/^timeout 60/timeout 20/; s/^Type=notify/&\nTimeoutStartSec=22/' $ENABLE")
         run.run(["tc", "-n", f"dhlab-{self.lab.name}", "qdisc", "add", "dev", "vb-dh2", "root", "tbf", "rate", "2mbit",
                  "burst", "32k", "latency", "200ms"])

@@ -194,7 +194,7 @@ class Paths(EditedHostCase):
         before, list_before = states(self.lab), members(self.lab)
         told = self.add(address(2), expect=ROLLED_BACK)
         self.assertIn("history: Read-only file system", told)
-        self.assertIn("it met a read-only file system", told)
+        self.assertIn("It could not write /var/opt/deephaven/history", told)
         self.assertIn("CopyPaths=", told)
         self.assert_unchanged(before, list_before)
         for host in ("dh1", "dh2"):

@@ -99,7 +99,7 @@ class Remove(LabCase):
     def test_4_refused(self):
         before, list_before = states(self.lab), members(self.lab)
         for argv, says in (([address(2)], "Use --yes"), (["--yes", address(4)], "is no member of the cluster"),
-                           (["--yes", address(1)], "this host's own address"), (["--yes", "dh2"], "is not an IP address")):
+                           (["--yes", address(1)], "this host's own address"), (["--yes", "dh 2"], "is not an IP address")):
             with self.subTest(argv=argv):
                 done = self.dhetcd("remove", *argv)
                 self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
@@ -188,7 +188,7 @@ class Replace(LabCase):
     def test_5_refused(self):
         list_before = members(self.lab)
         for old, new, says in (("10.128.1.98", "10.128.1.99", "is no member of the cluster"),
-                               (address(1), address(3), "this host's own address"), ("dh2", address(3), "is not an IP address")):
+                               (address(1), address(3), "this host's own address"), ("dh 2", address(3), "is not an IP address")):
             with self.subTest(old=old):
                 done = self.dhetcd("replace", "--yes", old, new)
                 self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)

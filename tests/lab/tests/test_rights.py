@@ -235,7 +235,7 @@ class Rights(LabCase):
 
     def test_2_operator_of_other_units(self):
         """The rule is for dhetcd-add@ADDRESS.service and start, stop; not for the work on hosts."""
-        for argv in (["stop", "dh-etcd"], ["start", "dhetcd-add@x-y"], ["start", "dhetcd-recover"],
+        for argv in (["stop", "dh-etcd"], ["start", "dhetcd-add@-x"], ["start", "dhetcd-recover"],
                      ["restart", f"dhetcd-add@{address(2)}"]):
             with self.subTest(argv=argv):
                 self.refused("alice", "systemctl", "--no-ask-password", *argv, says="uthentication")

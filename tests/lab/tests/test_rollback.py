@@ -132,7 +132,7 @@ class Faults:
         def inject():
             self.lab.exec(NEW, ["mv", script, f"{script}.real"])
             self.lab.write(NEW, script, wrapper, 0o755)
-        self.check_undone("unpack", inject, lambda: self.lab.exec(NEW, ["mv", f"{script}.real", script]),
+        self.check_undone("start", inject, lambda: self.lab.exec(NEW, ["mv", f"{script}.real", script]),
                           says=["server.key cannot be read by etcd"])
 
     # A member whose disk is full when the package arrives.

@@ -3,7 +3,7 @@
 
 /* What people type for a node. Inside dhetcd a node is its address, in one spelling. */
 
-#include "string-util.h"
+#include "basic/string-util.h"
 
 /* Stores the canonical spelling of an IP address: IPv6 may have capitals, zeros and brackets, or be a mapped IPv4
  * address. Returns false for any other text; also for IPv4 with leading zeros, which some programs read as octal. */

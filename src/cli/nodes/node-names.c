@@ -3,10 +3,10 @@
 #include "node-names.h"
 
 #include "basic/job-kind.h"
-#include "basic/node-name.h"
+#include "basic/names/node-name.h"
 #include "bus/names.h"
-#include "cli.h"
-#include "command-line.h"
+#include "cli/cli.h"
+#include "cli/command-line.h"
 
 #define BUSY_TRIES 60U /* dhetcdd runs only a few checks at a time, and systemd may start many of our units at once */
 #define BUSY_PAUSE_USEC 250000U
@@ -63,10 +63,8 @@ static int ask_for_address(const char *name, bool member, char ret[static ADDRES
                 return k;
 
         if (!address_canonical(json_get_string(answer, "address") ?: "", ret)) {
-                fputs("dhetcd: ", stderr);
-                print_clean(stderr, json_get_string(answer, "error") ?: "The name could not be resolved");
-                fputc('\n', stderr);
-                return EXIT_FAILED;
+                args.bad_name = strdup(json_get_string(answer, "error") ?: "The name could not be resolved");
+                return args.bad_name ? EXIT_DONE : client_fail(-ENOMEM);
         }
         if (!args.quiet)
                 fprintf(stderr, "%s is %s.\n", name, ret);
@@ -77,6 +75,9 @@ static int ask_for_address(const char *name, bool member, char ret[static ADDRES
 static int resolve(char **word, bool member) {
         char address[ADDRESS_MAX];
 
+        if (args.bad_name)
+                return EXIT_DONE;
+
         if (!address_canonical(*word, address)) {
                 int k;
 
@@ -84,7 +85,7 @@ static int resolve(char **word, bool member) {
                         return EXIT_DONE;
 
                 k = ask_for_address(*word, member, address);
-                if (k != EXIT_DONE)
+                if (k != EXIT_DONE || args.bad_name)
                         return k;
         }
         if (strv_append(&addresses, address) < 0)

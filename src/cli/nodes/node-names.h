@@ -3,5 +3,6 @@
 
 /* Replaces the nodes on the command line by their addresses, before any verb sees them. */
 
-/* argv[0] is the verb. Prints what each name stands for, or why it is refused, and returns an exit code. */
+/* argv[0] is the verb. Prints what each name stands for, and returns an exit code. A name that is refused is kept
+ * as args.bad_name, so that a wrong use of the verb is reported first. */
 int resolve_node_arguments(char **argv);

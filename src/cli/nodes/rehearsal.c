@@ -6,8 +6,8 @@
 
 #include "basic/job-kind.h"
 #include "basic/string-util.h"
-#include "cli.h"
-#include "follow.h"
+#include "cli/cli.h"
+#include "cli/follow.h"
 
 int rehearse_now(char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
