@@ -106,27 +106,49 @@ static int add_places(char ***list, const Call *c) {
 
 /* An undo needs nothing but the job's snapshots: whatever somebody has made of the host since cannot keep it from its
  * beginning. */
+static int add_for_method(char ***list, const Call *c, char **reterr) {
+        int r;
+
+        if (c->flags & METHOD_DATA_ONLY)
+                return 0;
+
+        r = strv_append(list, "-/run/systemd/system"); /* for transfer-watch.c */
+        if (r < 0)
+                return r;
+        if (!(c->flags & METHOD_UNDOES))
+                return add_configuration(list, reterr);
+
+        r = add_snapshots(list, c, reterr);
+        if (r < 0)
+                return r;
+
+        return add_places(list, c);
+}
+
 static int find_writable(const Call *c, char ***ret, char **reterr) {
-        bool undoes = streq(c->method, "Undo");
+        bool undoes = c->flags & METHOD_UNDOES;
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_strv_ char **writable = NULL;
-        int r = config_load(NULL, &config, NULL, undoes ? NULL : reterr);
+        int r;
 
-        if (r >= 0 || undoes)
-                r = strv_append(&writable, DHETCD_STATE_DIR);
-        if (r >= 0)
-                r = strv_append(&writable, "-/run/systemd/system"); /* for transfer-watch.c */
-        if (r >= 0)
-                r = add_data(&writable, config);
-        if (r >= 0 && undoes) {
-                r = add_snapshots(&writable, c, reterr);
-                if (r >= 0)
-                        r = add_places(&writable, c);
-        } else if (r >= 0 && !strstr(c->method, "DataDirectory"))
-                r = add_configuration(&writable, reterr);
-        if (r >= 0)
-                *ret = TAKE_PTR(writable);
-        return r;
+        r = config_load(NULL, &config, NULL, undoes ? NULL : reterr);
+        if (r < 0 && !undoes)
+                return r;
+
+        r = strv_append(&writable, DHETCD_STATE_DIR);
+        if (r < 0)
+                return r;
+
+        r = add_data(&writable, config);
+        if (r < 0)
+                return r;
+
+        r = add_for_method(&writable, c, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(writable);
+        return 0;
 }
 
 static int method_unit_message(const Call *c, const char *unit, sd_bus_message **ret, char **reterr) {

@@ -6,12 +6,16 @@
  * the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {
-        METHOD_INSPECTS = 1 << 0, /* needs org.dhetcd1.inspect; all others need org.dhetcd1.host-manage */
-        METHOD_LOCKED = 1 << 1,   /* refused unless its job has locked this host */
-        METHOD_CHANGES = 1 << 2,  /* changes the host, as a unit of its own; refused once the job is undone here */
-        METHOD_REPLAYED = 1 << 3, /* a repeated request is not executed again */
-        METHOD_ADMIN = 1 << 4,    /* asks who DH_ADMIN_USER is first */
-        METHOD_LOCAL = 1 << 5,    /* the bus refuses it to the user that other hosts log in as */
+        METHOD_INSPECTS = 1 << 0,    /* needs org.dhetcd1.inspect; all others need org.dhetcd1.host-manage */
+        METHOD_LOCKED = 1 << 1,      /* refused unless its job has locked this host */
+        METHOD_CHANGES = 1 << 2,     /* changes the host, as a unit of its own; refused once the job is undone here */
+        METHOD_REPLAYED = 1 << 3,    /* a repeated request is not executed again */
+        METHOD_ADMIN = 1 << 4,       /* asks who DH_ADMIN_USER is first */
+        METHOD_LOCAL = 1 << 5,       /* the bus refuses it to the user that other hosts log in as */
+        METHOD_LARGE = 1 << 6,       /* its request may carry a file */
+        METHOD_TELLS_ADMIN = 1 << 7, /* its answer is DH_ADMIN_USER, which dhetcdd keeps for the others */
+        METHOD_DATA_ONLY = 1 << 8,   /* its unit may write etcd's data, but no configuration */
+        METHOD_UNDOES = 1 << 9, /* ends the job's other calls, and its unit may write whatever the job has changed */
 } MethodFlags;
 
 /* What dhetcdd keeps of a job, and does itself, at once: src/dhetcdd. */
@@ -20,7 +24,7 @@ typedef enum MethodFlags {
         X(Unlock, unlock, 0)                                                                                           \
         X(Recall, recall, METHOD_INSPECTS)                                                                             \
         X(TakeLock, take_lock, 0)                                                                                      \
-        X(Deliver, deliver, METHOD_LOCKED)
+        X(Deliver, deliver, METHOD_LOCKED | METHOD_LARGE)
 
 /* What is asked of the host, or done to it, by a process of its own: src/host. */
 #define METHOD_DOES (METHOD_LOCKED | METHOD_CHANGES)
@@ -30,7 +34,7 @@ typedef enum MethodFlags {
         X(Compare, compare, METHOD_INSPECTS)                                                                           \
         X(Changes, changes, METHOD_INSPECTS)                                                                           \
         X(ScriptOutput, script_output, 0)                                                                              \
-        X(AdminUser, admin_user, METHOD_ADMIN)                                                                         \
+        X(AdminUser, admin_user, METHOD_ADMIN | METHOD_TELLS_ADMIN)                                                    \
         X(TryConnect, try_connect, 0)                                                                                  \
         X(Survey, survey, 0)                                                                                           \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
@@ -40,15 +44,16 @@ typedef enum MethodFlags {
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
         X(Configure, configure, METHOD_DOES)                                                                           \
         X(Enable, enable, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
-        X(PrepareDataDirectory, prepare_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                  \
-        X(FillDataDirectory, fill_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                        \
-        X(OwnDataDirectory, own_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                          \
+        X(PrepareDataDirectory, prepare_data_directory,                                                                \
+          METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_DATA_ONLY)                                             \
+        X(FillDataDirectory, fill_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_DATA_ONLY)     \
+        X(OwnDataDirectory, own_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_DATA_ONLY)       \
         X(Defragment, defragment, METHOD_DOES | METHOD_REPLAYED)                                                       \
         X(Renew, renew, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                  \
         X(CheckRestore, check_restore, METHOD_INSPECTS)                                                                \
         X(Restore, restore, METHOD_DOES | METHOD_ADMIN)                                                                \
         X(ManageUnit, manage_unit, METHOD_DOES | METHOD_REPLAYED)                                                      \
-        X(Undo, undo, METHOD_DOES)
+        X(Undo, undo, METHOD_DOES | METHOD_UNDOES)
 
 /* The name of a method, for a call. One that is not declared above does not compile. */
 #define HOST_METHOD(name) ((void) HOST_METHOD_##name, #name)

@@ -82,7 +82,7 @@ static unsigned count_operations(const HostService *h) {
 static int check_lock(HostOperation *op) {
         int r = op->method->flags & METHOD_LOCKED ? host_lock_check(op) : 0;
 
-        if (streq(op->method->name, "Undo") && (r == -ENOLCK || (r == -EBUSY && !host_lock_was_taken(op)))) {
+        if ((op->method->flags & METHOD_UNDOES) && (r == -ENOLCK || (r == -EBUSY && !host_lock_was_taken(op)))) {
                 op->error_name = NULL; /* the job has ended here, or never begun */
                 op->answer = json_pack("{sb}", "changed", 0);
                 return op->answer ? 1 : -ENOMEM;

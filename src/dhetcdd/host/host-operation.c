@@ -46,7 +46,7 @@ static json_t *parse_request_json(const char *text) {
 
 static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr) {
         bool needs_job = op->method->flags & (METHOD_LOCKED | METHOD_CHANGES);
-        size_t size_max = streq(op->method->name, "Deliver") ? DELIVERY_SIZE_MAX : REQUEST_SIZE_MAX;
+        size_t size_max = op->method->flags & METHOD_LARGE ? DELIVERY_SIZE_MAX : REQUEST_SIZE_MAX;
         const char *text, *verb;
         int r = sd_bus_message_read(m, "s", &text);
 
@@ -83,7 +83,7 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
 
 /* The newest answer to AdminUser, which a preflight asks for: finding out takes too long to repeat for each step. */
 static int attach_admin_user(HostOperation *op) {
-        if ((op->method->flags & METHOD_ADMIN) && !streq(op->method->name, "AdminUser") && op->host->admin)
+        if ((op->method->flags & METHOD_ADMIN) && !(op->method->flags & METHOD_TELLS_ADMIN) && op->host->admin)
                 return json_object_set(op->request, "admin", op->host->admin) < 0 ? -ENOMEM : 0;
         return 0;
 }
@@ -176,7 +176,7 @@ void host_operation_end(HostOperation *op, int r) {
                 host_operation_event(op, EVENT_WARNING, LOG_WARNING, NULL, "%s failed: %s", op->method->name,
                                      error_text(op->why, r));
         HOST_FAILPOINT(op, "after-done");
-        if (streq(op->method->name, "AdminUser")) {
+        if (op->method->flags & METHOD_TELLS_ADMIN) {
                 json_decref(op->host->admin);
                 op->host->admin = r >= 0 ? json_incref(op->answer) : NULL;
         }

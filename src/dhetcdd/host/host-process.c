@@ -59,7 +59,7 @@ static int check_undo(HostOperation *op) {
         if (r >= 0)
                 r = path_exists(files.request);
         for (HostOperation *i = op->host->operations; i; i = i->next)
-                if (r == 0 && streq(i->method->name, "Undo") && streq(i->job, op->job))
+                if (r == 0 && (i->method->flags & METHOD_UNDOES) && streq(i->job, op->job))
                         r = 1;
         return r <= 0 ? r : host_operation_refuse(op, "job %s is being rolled back here", op->job);
 }
@@ -87,7 +87,7 @@ static int spawn_host_process(HostOperation *op) {
 }
 
 int host_process_start(HostOperation *op) {
-        bool undoes = streq(op->method->name, "Undo");
+        bool undoes = op->method->flags & METHOD_UNDOES;
         int r = undoes ? host_room_free(op->job) : op->method->flags & METHOD_CHANGES ? check_undo(op) : 0;
 
         if (r < 0)
