@@ -101,6 +101,10 @@ def make(container: Host) -> None:
         link = own / "etc/systemd" / name
         link.parent.mkdir(exist_ok=True)
         link.symlink_to("/dev/null")
+    # Debian's SELinux policy does not let dbus-broker start polkit.
+    wants = own / "etc/systemd/system/multi-user.target.wants"
+    wants.mkdir()
+    (wants / "polkit.service").symlink_to("/usr/lib/systemd/system/polkit.service")
 
     # The lab logs in with a key of its own, which a test of sshd's or dhetcd's settings leaves alone.
     run(["ssh-keygen", "-q", "-t", "ecdsa", "-N", "", "-C", "lab", "-f", str(folder / "key")])
