@@ -136,6 +136,10 @@ static int make_message(HostClient *h, const Call *call, sd_bus_message **ret) {
 /* ---- failures ---- */
 
 static bool is_denial(const sd_bus_error *e) {
+        /* No group would help there. */
+        if (e->message && strstr(e->message, "polkit does not answer"))
+                return false;
+
         return sd_bus_error_has_name(e, SD_BUS_ERROR_ACCESS_DENIED) ||
                sd_bus_error_has_name(e, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED);
 }
