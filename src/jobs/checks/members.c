@@ -216,12 +216,19 @@ void check_new_learner(Examiner *e, const ViewMember *m, const HostFacts *facts)
                 finding_add(e, m->address, NULL, "the learner does not work: %s", m->error ?: "it follows no leader");
 }
 
-static void set_unhealthy_message(Finding *f, const ViewMember *m) {
-        if (f)
-                finding_message(f,
-                                "member %s is not healthy: %s. See: dhetcd doctor. Where it never comes back: dhetcd "
-                                "remove %s",
-                                m->address, m->error ?: f->evidence, m->address);
+static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMember *m) {
+        if (!f)
+                return;
+
+        /* In the middle of a job, the next command depends on how the job ends, and the job's last message names it. */
+        if (e->moment == MOMENT_GATE || e->moment == MOMENT_VERIFY || e->moment == MOMENT_MAINTAINED) {
+                finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence);
+                return;
+        }
+
+        finding_message(f,
+                        "member %s is not healthy: %s. See: dhetcd doctor. Where it never comes back: dhetcd remove %s",
+                        m->address, m->error ?: f->evidence, m->address);
 }
 
 void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -242,7 +249,7 @@ void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *fact
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " %s", m->id, what);
         advise_member_remove(e, f, m);
-        set_unhealthy_message(f, m);
+        set_unhealthy_message(e, f, m);
 }
 
 void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -259,7 +266,7 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         else
                 f = finding_add(e, m->address, NULL, "%s; the state of %s is unknown", m->error ?: "no answer",
                                 DH_ETCD_UNIT);
-        set_unhealthy_message(f, m);
+        set_unhealthy_message(e, f, m);
 
         if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
                 finding_command(f, m->address, "systemctl start %s # after a boot, if that host is off", DH_ETCD_UNIT);
@@ -288,5 +295,5 @@ void check_voter_behind(Examiner *e, const ViewMember *m, const HostFacts *facts
                 return;
 
         finding_command(f, m->address, "journalctl -eu %s", DH_ETCD_UNIT);
-        set_unhealthy_message(f, m);
+        set_unhealthy_message(e, f, m);
 }
