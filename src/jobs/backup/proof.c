@@ -160,6 +160,7 @@ static int proof_message(Work *w, sd_bus *bus, const char *unit, const char *scr
                 return r;
 
         unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "AddRef", "b", 1); /* keeps the exit status until the connection is closed */
         unit_property_command(&p, (const char *const[]){ program, "prove", w->dir, NULL }, NULL);
         unit_property(&p, "StandardInputFile", "s", w->backup->path);
         unit_property(&p, "StandardOutput", "s", "journal");
