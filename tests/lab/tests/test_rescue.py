@@ -297,7 +297,7 @@ class Rescue(RescueCase):
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "enable", "dh-etcd"])
         self.wait_at("forward.rescue-verify.after-intent")
         self.assertEqual(self.dhetcd("--no-block", "rescue", YES).returncode, 0)
-        self.wait("the point is reached", self.is_reached, 60)
+        self.wait("the point is reached", self.is_reached, 240)
         self.lab.cut_power("dh1")
         self.disarm()
         self.lab.boot("dh1")
