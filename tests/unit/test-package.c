@@ -272,9 +272,6 @@ static void test_hostile(void **state) {
                 { "large together",
                   { { .path = "dh-etcd/x", .size = 40 * 1024 * 1024 },
                     { .path = "dh-etcd/y", .size = 40 * 1024 * 1024 } } },
-                { "bad YAML", { { .path = "dh-etcd/config.yaml", .data = "a: [" } } },
-                { "initial-cluster without address",
-                  { { .path = "dh-etcd/config.yaml", .data = "initial-cluster: a=https://host:2380" } } },
                 { "bad certificate", { { .path = "dh-etcd/x", .data = "-----BEGIN CERTIFICATE-----\n" } } },
                 { "other initial-cluster",
                   { { .path = "dh-etcd/1/config.yaml", .data = "initial-cluster: a=https://10.0.0.1:2380" },
@@ -296,6 +293,20 @@ static void test_hostile(void **state) {
                 pack(cases[i].items, n);
                 expect_refused(cases[i].what);
         }
+}
+
+/* A packager may pack its templates. They are no node's configuration, and no reason to refuse the package. */
+static void test_templates(void **state) {
+        const Item items[] = {
+                { .path = "dh-etcd/template.yaml", .data = "a: [" },
+                { .path = "dh-etcd/config.yaml", .data = "initial-cluster: a=https://host:2380" },
+        };
+        _cleanup_(package_info_freep) PackageInfo *info = NULL;
+
+        pack(items, ELEMENTSOF(items));
+        assert_int_equal(inspect(&info, NULL), 0);
+        assert_null(info->nodes[0]);
+        assert_null(info->configured[0]);
 }
 
 static void test_too_many(void **state) {
@@ -576,7 +587,7 @@ int main(void) {
                 test(test_hostile),       test(test_too_many),
                 test(test_damaged),       test(test_bomb),
                 test(test_merge),         test(test_merge_is_reproducible),
-                test(test_merge_refuses),
+                test(test_merge_refuses), test(test_templates),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
