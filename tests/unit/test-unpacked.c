@@ -155,9 +155,9 @@ static void test_many(void **state) {
 
                 assert_int_equal(strv_append(&files, path), 0);
                 assert_int_equal(strv_append(&files, "content"), 0);
+                put("acl-ro", strrchr(path, '/') + 1, "");
         }
         pack((const char *const *) files);
-        put("acl-ro", "other", "");
         assert_int_equal(unpacked_check_clients(package, clients, &list, NULL), 0);
         assert_int_equal(strv_length(list), 20);
 }
