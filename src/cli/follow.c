@@ -419,3 +419,21 @@ int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
                         job);
         return follow_job(job, since, FOLLOW_OWN);
 }
+
+int start_job(sd_bus *bus, const char *kind, char **nodes) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        uint64_t since = now_real();
+        int k, r;
+
+        k = client_new_call(bus, "StartJob", &call);
+        if (k != EXIT_DONE)
+                return k;
+        r = sd_bus_message_append_basic(call, 's', kind);
+        if (r < 0)
+                return client_fail(r);
+        r = client_append_request(call, nodes, 0);
+        if (r < 0)
+                return client_fail(r);
+
+        return follow_call(bus, call, since);
+}

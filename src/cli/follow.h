@@ -23,5 +23,5 @@ void follow_block_signals(sigset_t *ret_before);
 
 /* Sends a call that returns a job, and follows the job; with --no-block, only names it. */
 int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since);
-/* The same with StartJob, from `args`; verb-start.c. */
+/* The same with StartJob, from `args`. */
 int start_job(sd_bus *bus, const char *kind, char **nodes);

@@ -10,20 +10,6 @@
 #include "verb-plan.h"
 #include "verb-schedule.h"
 
-int start_job(sd_bus *bus, const char *kind, char **nodes) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
-        uint64_t since = now_real();
-        int k, r;
-
-        k = client_new_call(bus, "StartJob", &call);
-        if (k != EXIT_DONE)
-                return k;
-        r = sd_bus_message_append_basic(call, 's', kind);
-        if (r >= 0)
-                r = client_append_request(call, nodes, 0);
-        return r < 0 ? client_fail(r) : follow_call(bus, call, since);
-}
-
 /* What the daemon is to open: an absolute path without symlinks. A failure has been said. */
 static int request_path(const char *name, const char *path) {
         _cleanup_free_ char *real = realpath(path, NULL);
