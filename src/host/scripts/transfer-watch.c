@@ -164,8 +164,10 @@ int transfer_wait(TransferWatch *w, char **reterr) {
 
         span_to_string(w->stall_timeout, span);
         if (w->stalled)
-                return fail(reterr, -EREMOTEIO, "etcd has received no data for %s; see there: journalctl -u %s", span,
-                            DH_ETCD_UNIT);
+                return fail(reterr, -EREMOTEIO,
+                            "etcd has stored no data for %s; see there: journalctl -u %s. On a very slow link, raise "
+                            "StepTimeoutSec= in the section [job] of /etc/dhetcd/dhetcd.conf",
+                            span, DH_ETCD_UNIT);
         if (r == -ETIMEDOUT)
                 return fail(reterr, -EREMOTEIO,
                             "timed out while etcd was receiving its data. Raise SyncTimeoutSec= in the section [job] "

@@ -163,21 +163,21 @@ class DataOnItsOwnDisk(InstallationCase):
 
 
 class SlowLink(InstallationCase):
-    """etcd needs about 30 s for its data, and the step, the vendor's script and systemd would each give up earlier."""
+    """etcd needs about 45 s for its data, and the step, the vendor's script and systemd would each give up earlier."""
 
     seconds = 70
     lab_options = {"hosts": 2, "members": 1, "keys": 100, "switches": {"ca": "same"}}
 
     def setUp(self):
         super().setUp()
-        self.sh("dh1", f"""for i in $(seq 8); do head -c 750000 /dev/urandom | base64 -w0 | {ETCDCTL} put big$i; done
+        self.sh("dh1", f"""for i in $(seq 36); do head -c 750000 /dev/urandom | base64 -w0 | {ETCDCTL} put big$i; done
             printf '[job]\\nStepTimeoutSec=30\\n' >/etc/dhetcd/dhetcd.conf.d/short.conf""")
         self.sh("dh2", r"sed -i 's/^timeout 60/timeout 20/; s/^Type=notify/&\nTimeoutStartSec=22/' $ENABLE")
-        run.run(["tc", "-n", f"dhlab-{self.lab.name}", "qdisc", "add", "dev", "vb-dh2", "root", "tbf", "rate", "2mbit",
+        run.run(["tc", "-n", f"dhlab-{self.lab.name}", "qdisc", "add", "dev", "vb-dh2", "root", "tbf", "rate", "8mbit",
                  "burst", "32k", "latency", "200ms"])
 
     def test_data_that_arrives_is_waited_for(self):
-        self.assertRegex(self.dhetcd("rehearse", address(2)).stdout, r"the link carries 0\.[123] MiB/s")
+        self.assertRegex(self.dhetcd("rehearse", address(2)).stdout, r"the link carries (0\.\d|1\.0) MiB/s")
         self.add(address(2))
         self.assert_voters(2)
         self.assertEqual(self.sh("dh2", "systemctl show --value -p NRestarts,DropInPaths dh-etcd").split(), ["0"])
