@@ -7,7 +7,9 @@
 #include "basic/config.h"
 #include "host/method.h"
 
-#define SCRIPT_EXIT_NAMESPACE 226 /* as in systemd.exec(5) */
+/* As in systemd.exec(5). */
+#define SCRIPT_EXIT_CHDIR 200
+#define SCRIPT_EXIT_NAMESPACE 226
 
 /* Sets *reterr, and returns -EREMOTEIO. `result` and `status` are those of the script's unit. */
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,

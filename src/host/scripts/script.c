@@ -260,6 +260,10 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
         if (streq(job_result, "done") && streq(state.result, "success"))
                 return 0;
 
+        /* The working directory exists in the sandbox only, and systemd 239 may start a unit without its mounts. */
+        if (state.exec_main_status == SCRIPT_EXIT_CHDIR)
+                state.exec_main_status = SCRIPT_EXIT_NAMESPACE;
+
         if (unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE && why)
                 return fail(reterr, -EREMOTEIO, "the vendor's script \"%s\" was not run: %s", s->name, why);
 
