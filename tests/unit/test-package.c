@@ -272,6 +272,8 @@ static void test_hostile(void **state) {
                 { "large together",
                   { { .path = "dh-etcd/x", .size = 40 * 1024 * 1024 },
                     { .path = "dh-etcd/y", .size = 40 * 1024 * 1024 } } },
+                { "initial-cluster without address",
+                  { { .path = "dh-etcd/config.yaml", .data = "initial-cluster: a=https://host:2380" } } },
                 { "bad certificate", { { .path = "dh-etcd/x", .data = "-----BEGIN CERTIFICATE-----\n" } } },
                 { "other initial-cluster",
                   { { .path = "dh-etcd/1/config.yaml", .data = "initial-cluster: a=https://10.0.0.1:2380" },
@@ -299,7 +301,7 @@ static void test_hostile(void **state) {
 static void test_templates(void **state) {
         const Item items[] = {
                 { .path = "dh-etcd/template.yaml", .data = "a: [" },
-                { .path = "dh-etcd/config.yaml", .data = "initial-cluster: a=https://host:2380" },
+                { .path = "dh-etcd/config.yaml", .data = "initial-cluster: __CLUSTER__" },
         };
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
 
