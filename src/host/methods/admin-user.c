@@ -160,7 +160,7 @@ static int list_secrets(char ***ret, char **reterr) {
         const char *const paths[] = { DHETCD_STATE_DIR,
                                       DH_ETCD_DATA_ROOT,
                                       DH_ETCD_DATA_PARENT,
-                                      DH_ETCD_LATEST,
+                                      (DH_ETCD_LATEST),
                                       config->data_directory,
                                       config->ssh_identity_file,
                                       config->etcd_key_file,

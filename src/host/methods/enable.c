@@ -22,7 +22,7 @@ static char *find_unreadable(const Call *c) {
         if (!c->admin.has_etcd || config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
                 return NULL;
 
-        const char *const paths[] = { DH_ETCD_CONFIG,
+        const char *const paths[] = { (DH_ETCD_CONFIG),
                                       config->client.cert_file,
                                       config->client.key_file,
                                       config->client.trusted_ca_file,
