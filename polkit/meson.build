@@ -2,9 +2,10 @@
 # Who may own the name, who may call what (D-Bus), and who may really do it (polkit).
 datadir = prefix / get_option('datadir')
 
-# Only declarations that end on their line count: the flag of a wrapped one would not be seen.
+# A wrapped declaration is joined first, so that all its flags are seen.
 allowed = []
-foreach name : run_command('sed', '-nE', '/METHOD_LOCAL/d; s/^ +X[(]([A-Za-z]+),.*[)].*/\\1/p',
+foreach name : run_command('sed', '-nE', '-e', ':join', '-e', '/, +[\\]$/ { N; b join', '-e', '}',
+    '-e', '/METHOD_LOCAL/d; s/^ +X[(]([A-Za-z]+),.*[)].*/\\1/p',
     files('../src/remote/host-methods.h'), check : true).stdout().split()
   allowed += '    <allow send_destination="org.dhetcd1" send_interface="org.dhetcd1.Host" send_member="@0@"/>'.format(name)
 endforeach

@@ -22,6 +22,7 @@ ARGUMENTS = {
     "Schedule": ["1", address(2), "0", "0", NEVER, ""],
     **dict.fromkeys(("Unschedule", "AddScheduled"), [address(4)]), "RollbackJob": ["JOB", "false"],
     **dict.fromkeys(("CancelJob", "TakeOver", "GetJob", "SettleJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
+    "Resolve": ["dh2", "false"],
 }
 
 
