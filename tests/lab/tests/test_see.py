@@ -265,7 +265,7 @@ class See(LabCase):
                 plan = self.look_json("plan", *nodes, expect=REFUSED)
                 self.assertTrue(plan["refused"])
                 self.assertIn(cause, plan["cause"])
-        self.look("plan", "dh3", expect=REFUSED)  # refused before anybody is asked
+        self.look("plan", "dh 3", expect=REFUSED)  # refused before anybody is asked
         self.look("--require-odd", "plan", address(3))
         plan = self.look_json("plan", address(2))  # nothing is left to do
         self.assertTrue(all(step["skipped"] for step in plan["steps"]), plan)
@@ -294,7 +294,8 @@ class See(LabCase):
         acts = [(f"schedule --no-check {node} --on=2098-01-01", "dates_usec", 0), (f"unschedule {node}", "node", 0),
                 ("recover --all", list, 0), ("rescue", "steps", 1), (f"add {address(2)}", "steps", 0),
                 (f"remove --yes {node}", "steps", 1), (f"replace --yes {node} 10.128.1.99", "steps", 1),
-                ("install --installer-dir=/opt", "steps", 1)]
+                ("install --installer-dir=/opt", "steps", 1), (f"rehearse {address(2)}", "steps", 0),
+                ("defrag --yes", "steps", 0), ("renew --yes", "steps", 0), ("restore --yes /etc/hostname", "steps", 1)]
         for argv, shape in looks:
             for mode in ("pretty", "short"):
                 self.shown(argv, shape, mode)
