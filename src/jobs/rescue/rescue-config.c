@@ -18,8 +18,9 @@ static int rescue_config_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
-        _cleanup_json_ json_t *request = json_pack("{s{ss ss*}}", "values", "initial-cluster", cluster,
-                                                   "force-new-cluster", forces(w) ? "true" : NULL);
+        _cleanup_json_ json_t *request =
+                json_pack("{s{ss ss ss*}}", "values", "initial-cluster", cluster, "initial-cluster-state", "new",
+                          "force-new-cluster", forces(w) ? "true" : NULL);
         int r;
 
         if (!request)

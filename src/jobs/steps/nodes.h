@@ -15,5 +15,5 @@ typedef enum NodesMoment {
 /* Sets "members", "left" and "certificates_known" of a request, by the roster and the hosts' facts. */
 int nodes_add_to_request(const Work *w, NodesMoment moment, json_t *request) _must_check_;
 
-/* The same for a rescue: `own` stays, and the other members of its initial-cluster have left. */
+/* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
 int nodes_add_survivor(const Work *w, const Host *own, json_t *request) _must_check_;
