@@ -68,7 +68,7 @@ json_t *job_view(const Job *j, const char *jobs_dir) {
                          "backup", txn_noted(records, "backup"), "cluster_id", json_get_string(plan, "cluster_id"),
                          "hosts", hosts_to_json(j, plan, txn_noted(records, "members")), "left",
                          txn_noted(records, "left"), "restarts", txn_noted(records, "restarts"), "voters",
-                         txn_noted(records, "voters"));
+                         txn_noted(records, JOB_VOTER_HISTORY_NOTE));
         return more && json_object_update(view, more) >= 0 ? TAKE_PTR(view) : NULL;
 }
 

@@ -2,6 +2,8 @@
 
 #include "voter-history.h"
 
+#include "bus/names.h"
+
 void voter_history_note(Work *w, const EtcdMembers *members) {
         _cleanup_json_ json_t *history = NULL;
         const json_t *noted, *last;
@@ -18,7 +20,7 @@ void voter_history_note(Work *w, const EtcdMembers *members) {
                 dead += !m->learner && h && host_is_lost(h);
         }
 
-        noted = txn_recall(w->transaction, "voters");
+        noted = txn_recall(w->transaction, JOB_VOTER_HISTORY_NOTE);
         last = json_array_get(noted, json_array_size(noted) - 1);
         if (json_get_integer(last, "voters", -1) == voters && json_get_integer(last, "dead", -1) == dead)
                 return;
@@ -27,5 +29,5 @@ void voter_history_note(Work *w, const EtcdMembers *members) {
         if (json_array_append_new(history, json_pack("{sI sI sI}", "usec", (json_int_t) now_real(), "voters", voters,
                                                      "dead", dead)) < 0)
                 return;
-        (void) (txn_remember(w->transaction, "voters", TAKE_PTR(history), NULL) < 0);
+        (void) (txn_remember(w->transaction, JOB_VOTER_HISTORY_NOTE, TAKE_PTR(history), NULL) < 0);
 }

@@ -127,6 +127,8 @@ class Rescue(RescueCase):
             killed = self.kill_at("forward.rescue-release.after-intent")
             self.assertEqual(self.rescue_result(killed), SUCCEEDED)
             self.rescued_by("\n".join(str(e["MESSAGE"]) for e in self.journal(self.newest_job()["job"])))
+            shown = json.loads(self.dhetcd("--json=short", "show", self.newest_job()["job"]).stdout)
+            self.assertEqual([entry for entry in shown["voters"] or [] if "usec" not in entry], [])
         print(f"\nrescued from its own data: {writer.check(expect_writes=50)}")
         self.bring_dh2_back()
         self.assert_nothing_left()
