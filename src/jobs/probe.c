@@ -85,11 +85,10 @@ static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
                 return -ENOMEM;
         if (r < 0)
                 return r;
-        if (job_traits(w->request->kind)->nodes_max > 0) /* the hazards are those of a change of members */
-                if (w->request->kind != JOB_RESTORE) {
-                        warn_of_version(w, cluster);
-                        warn_of_locks(w);
-                }
+        if (job_traits(w->request->kind)->nodes_max > 0) { /* the hazards are those of a change of members */
+                warn_of_version(w, cluster);
+                warn_of_locks(w);
+        }
         forecast = forecast_job(w);
         return forecast && json_object_update(answer, forecast) >= 0 ? 0 : -ENOMEM;
 }

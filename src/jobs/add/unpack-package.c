@@ -20,7 +20,7 @@
 
 #define UNPACKED_EARLY "unpacked-early" /* a note in the log */
 
-static int deliver(Work *w, Host *h, char **reterr) {
+int deliver_package(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *path = work_package_path(w), *data = NULL;
         char digest[DIGEST_HEX_SIZE];
         size_t size;
@@ -94,7 +94,7 @@ static int check_new(Work *w, Host *h, char **reterr) {
 static int prepare_host(Work *w, Host *h, char **reterr) {
         int r;
 
-        r = deliver(w, h, reterr);
+        r = deliver_package(w, h, reterr);
         if (r < 0)
                 return r;
         if (h->joins == 0)

@@ -10,6 +10,7 @@
 #include "deephaven/package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
+#include "jobs/add/unpack-package.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/nodes.h"
 #include "jobs/steps/steps.h"
@@ -58,26 +59,6 @@ const Step step_renew_generate = {
 
 /* ---- on the hosts ---- */
 
-static int send_package(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *path = work_package_path(w), *data = NULL;
-        char digest[DIGEST_HEX_SIZE];
-        size_t size;
-        int r;
-
-        if (!path)
-                return -ENOMEM;
-
-        r = read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
-        if (r < 0)
-                return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
-
-        r = digest_bytes(data, size, digest);
-        if (r >= 0)
-                r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);
-        explicit_bzero(data, size);
-        return r;
-}
-
 typedef struct Prepared {
         json_t *answer;
         char *error;
@@ -96,7 +77,7 @@ static int prepare_host(Work *w, Host *h, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = send_package(w, h, reterr);
+        r = deliver_package(w, h, reterr);
         if (r < 0)
                 return r;
 

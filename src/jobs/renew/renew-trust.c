@@ -5,20 +5,11 @@
 
 #include "basic/error.h"
 #include "deephaven/tls/member-tls.h"
+#include "jobs/add/trust-new-ca.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/nodes.h"
 #include "renew.h"
-
-/* The certificates that one member lacks. */
-typedef struct Lacking {
-        Certificates peers, users;
-} Lacking;
-
-static void lacking_done(Lacking *l) {
-        certificates_done(&l->peers);
-        certificates_done(&l->users);
-}
 
 static const json_t *future_of(const Work *w, const char *address) {
         return json_object_get(txn_recall(w->transaction, RENEWAL_TLS), address);

@@ -141,16 +141,6 @@ int nodes_add_to_request(const Work *w, NodesMoment moment, json_t *request) {
         return 0;
 }
 
-static bool has_node(const json_t *nodes, const char *address) {
-        const json_t *node;
-        size_t i;
-
-        json_array_foreach (nodes, i, node)
-                if (streq(json_get_string(node, "address"), address))
-                        return true;
-        return false;
-}
-
 int nodes_add_survivor(const Work *w, const Host *own, json_t *request) {
         _cleanup_json_ json_t *left = json_array(), *resolved = resolve_endpoints();
         _cleanup_json_ json_t *node = node_new(own->address, resolved);
@@ -184,7 +174,7 @@ int nodes_add_survivor(const Work *w, const Host *own, json_t *request) {
 
         /* A node of an unfinished addition has the later nodes in its clients' endpoints, but not in config.yaml. */
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (h->role != ROLE_LEFT || has_node(left, h->address))
+                if (h->role != ROLE_LEFT || json_find(left, "address", h->address))
                         continue;
                 if (json_array_append_new(left, node_new(h->address, resolved)) < 0)
                         return -ENOMEM;
