@@ -153,11 +153,12 @@ int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeo
                         (void) fail(reterr, r, "%s: its end was not seen: %s", unit, strerror(-r));
         }
         result = w.result ?: r == -ETIMEDOUT ? strdup("timeout") : NULL;
-        if (r >= 0)
-                r = explain_job_result(bus, unit, result, begun_real, reterr);
         if (ret_result)
                 *ret_result = TAKE_PTR(result);
-        return r;
+        if (r < 0)
+                return r;
+
+        return explain_job_result(bus, unit, w.result, begun_real, reterr);
 }
 
 void unit_release(sd_bus *bus, const char *unit) {

@@ -154,9 +154,12 @@ static int prove_and_report(const char *dir, int cancel_fd) {
         int r;
 
         r = prove_run(dir, cancel_fd, &why);
-        if (r < 0)
+        if (r < 0) {
                 fprintf(stderr, "%s\n", error_text(why, r));
-        return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+                return EXIT_FAILURE;
+        }
+
+        return EXIT_SUCCESS;
 }
 
 /* Nothing is changed; the answer is one line of JSON for the daemon. */

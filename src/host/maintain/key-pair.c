@@ -35,9 +35,13 @@ void free_secret_text(char **text) {
 }
 
 int read_pem_copy(const char *copy, char **ret, char **reterr) {
-        int r = read_file(copy, PEM_SIZE_MAX, /* follow= */ false, ret, NULL);
+        int r;
 
-        return r < 0 ? fail_to_read(reterr, r, copy, PEM_SIZE_MAX) : 0;
+        r = read_file(copy, PEM_SIZE_MAX, /* follow= */ false, ret, NULL);
+        if (r < 0)
+                return fail_to_read(reterr, r, copy, PEM_SIZE_MAX);
+
+        return 0;
 }
 
 static int no_password(char *buffer, int size, int writing, void *userdata) {

@@ -298,6 +298,12 @@ static int open_folder(const Stage *s, const char *folder, const char *suffix, j
         return key_pair_open(s, cert_copy, key_copy, ret, NULL);
 }
 
+/* Lists the folder among those whose certificate is not renewed. */
+static int keep_folder(json_t *renewal, const char *folder) {
+        (void) json_array_append_new(json_object_get(json_object_get(renewal, "answer"), "kept"), json_string(folder));
+        return 0;
+}
+
 static int prepare_folder(const Stage *s, const PackageArchive *p, const Membership *m, const char *folder,
                           json_t *renewal) {
         json_t *pairs = json_object_get(renewal, "clients");
@@ -311,14 +317,15 @@ static int prepare_folder(const Stage *s, const PackageArchive *p, const Members
                 return 0;
         if (r == -ENOMEM)
                 return r;
+        if (r < 0)
+                return keep_folder(renewal, folder);
 
-        if (r >= 0 && json_find(pairs, "cert", json_get_string(pair, "cert")))
+        if (json_find(pairs, "cert", json_get_string(pair, "cert")))
                 return 0; /* folders share the files by links */
-        if (r >= 0 && !json_find(pairs, "key", json_get_string(pair, "key")) && find_successor(p, m, pair))
-                return json_array_append(pairs, pair) < 0 ? -ENOMEM : 0;
+        if (json_find(pairs, "key", json_get_string(pair, "key")) || !find_successor(p, m, pair))
+                return keep_folder(renewal, folder);
 
-        (void) json_array_append_new(json_object_get(json_object_get(renewal, "answer"), "kept"), json_string(folder));
-        return 0;
+        return json_array_append(pairs, pair) < 0 ? -ENOMEM : 0;
 }
 
 static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *folders, json_t *renewal,

@@ -52,11 +52,14 @@ static int retire(const Call *c, char **reterr) {
         int r;
 
         r = stage_run(c, renewal_retire, STAGE_REPLACE, reterr);
+        if (r < 0)
+                return r;
+
         if (r > 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO,
                            "Dropped the old CA from %i file%s. A running etcd trusts it until its next restart", r,
                            r == 1 ? "" : "s");
-        return r < 0 ? r : 0;
+        return 0;
 }
 
 int renew_run(const Call *c, json_t **ret, char **reterr) {

@@ -86,7 +86,10 @@ static int undo_block(const Call *c, const char *step, const json_t *note, char 
                 return remove_block(c, step, note, reterr);
 
         r = write_block(c, json_get_string(note, "text"), reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 int block_undo(const Call *c, char **reterr) {

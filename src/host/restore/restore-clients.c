@@ -111,7 +111,10 @@ static int set_packaged_password(PackageEntry *e, const json_t *passwords) {
                 return -ENOMEM;
         r = package_entry_set_data(e, text, strlen(text));
         explicit_bzero(text, strlen(text));
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 /* A package that is missing or broken stays so; the doctor reports it. */

@@ -117,9 +117,13 @@ static int survey_again_if_refused(Work *w, SurveyFlags flags, View *v) {
 }
 
 int preflight_survey(Work *w, SurveyFlags flags, View *v) {
-        int r = view_gather_survey(w, flags, v);
+        int r;
 
-        return r < 0 ? r : survey_again_if_refused(w, flags, v);
+        r = view_gather_survey(w, flags, v);
+        if (r < 0)
+                return r;
+
+        return survey_again_if_refused(w, flags, v);
 }
 
 static int gather(Work *w, View *v, bool all, char **reterr) {

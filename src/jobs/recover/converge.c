@@ -36,7 +36,10 @@ int host_converge_forward(Work *w, Host *h, char **reterr) {
                 r = plan->finish_host(w, h, reterr);
         else
                 r = finish_host(w, h, /* check= */ false, reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 static int converge_back(Work *w, Host *h, char **reterr) {
@@ -47,7 +50,10 @@ static int converge_back(Work *w, Host *h, char **reterr) {
                 return r;
 
         r = host_undo(h->client, w->job, w->config->step_timeout_usec, reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 /* ---- a member that has left ---- */

@@ -132,13 +132,14 @@ static int claim_job(Work *w, const Recovery *how, Course course, char **reterr)
         int r;
 
         r = recall(w, /* needs_etcd= */ course == COURSE_TRANSACTION, how->without, &why);
-        if (r >= 0)
-                return takeover_prepare(w, &how->limits, reterr);
         if (r == -ENOENT && w->roster.n_hosts == 0) /* without a plan nothing was begun but the preflight */
                 return 0;
         if (r == -EINVAL && how->without)
                 return txn_end(w->transaction, TXN_STUCK, why, reterr);
-        return takeover_not_possible(w, r, error_text(why, r), reterr);
+        if (r < 0)
+                return takeover_not_possible(w, r, error_text(why, r), reterr);
+
+        return takeover_prepare(w, &how->limits, reterr);
 }
 
 int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
@@ -176,7 +177,10 @@ int job_accept_takeover(Work *w, const Recovery *how, TxnState *ret, char **rete
 
         work_no_cancel(w);
         r = job_recover(w, &(Recovery){ .limits = how->limits, .retry = true }, ret, reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 /* ---- rolling back what has succeeded ---- */

@@ -51,6 +51,24 @@ static void report_return(Work *w, const Host *h, Converged what, TxnState state
                 send_news(w, text);
 }
 
+/* Returns whether the host is at the job's end now. */
+static bool bring_to_end(Work *w, Host *h, JobEnd end, TxnState state) {
+        _cleanup_free_ char *why = NULL;
+        Converged what;
+        int r;
+
+        r = host_converge(w, h, end, &what, &why);
+        host_client_disconnect(h->client);
+        if (r < 0) {
+                if (!host_is_unreachable(r) && r != -EBUSY)
+                        work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, r));
+                return false;
+        }
+
+        report_return(w, h, what, state);
+        return true;
+}
+
 /* Tries the listed hosts that `wanted` selects (NULL: all). Returns the number of hosts that are still listed. */
 static int follow_listed(Work *w, bool (*wanted)(Work *w, const Host *h), bool *ret_failed, char **reterr) {
         _cleanup_json_ json_t *list = NULL, *still = json_array(), *records = NULL;
@@ -69,29 +87,23 @@ static int follow_listed(Work *w, bool (*wanted)(Work *w, const Host *h), bool *
                 return r;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                _cleanup_free_ char *why = NULL;
-                Converged what;
-
                 if (!lost_host_is_listed(w, list, h))
                         continue;
 
                 if (!wanted || wanted(w, h)) {
-                        r = host_converge(w, h, end, &what, &why);
-                        host_client_disconnect(h->client);
-                        if (r >= 0) {
-                                report_return(w, h, what, state);
+                        if (bring_to_end(w, h, end, state))
                                 continue;
-                        }
                         *ret_failed = true;
-                        if (!host_is_unreachable(r) && r != -EBUSY)
-                                work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, r));
                 }
                 if (json_array_append_new(still, json_string(h->address)) < 0)
                         return -ENOMEM;
         }
 
         r = json_equal(list, still) ? 0 : lost_host_write_list(w, still, reterr);
-        return r < 0 ? r : (int) json_array_size(still);
+        if (r < 0)
+                return r;
+
+        return (int) json_array_size(still);
 }
 
 int lost_host_follow(Work *w, char **reterr) {
@@ -99,7 +111,10 @@ int lost_host_follow(Work *w, char **reterr) {
         int r;
 
         r = follow_listed(w, NULL, &failed, reterr);
-        return r < 0 ? r : 0;
+        if (r < 0)
+                return r;
+
+        return 0;
 }
 
 /* ---- watching ---- */

@@ -264,9 +264,13 @@ static const Step step_rehearse_unpack = {
 
 /* The configuration has a step of its own, since the script that starts etcd works on the host and not on copies. */
 static int configure_apply(void *world, char **reterr) {
-        int r = scratch_configure(world, scratch_port(world), reterr);
+        int r;
 
-        return r < 0 ? problems_end_trial(world, TRIAL_UNPACK, r, reterr) : 0;
+        r = scratch_configure(world, scratch_port(world), reterr);
+        if (r < 0)
+                return problems_end_trial(world, TRIAL_UNPACK, r, reterr);
+
+        return 0;
 }
 
 static const Step step_rehearse_configure = {

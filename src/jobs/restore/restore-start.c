@@ -38,11 +38,12 @@ static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), Ho
         int r;
 
         r = on_hosts(w, wanted, work, &why);
-        if (r >= 0)
-                return 0;
-        if (r == -ESTALE || !go_on_without_silent(w))
+        if (r < 0 && r != -ESTALE && go_on_without_silent(w))
+                return on_hosts(w, wanted, work, reterr);
+        if (r < 0)
                 return fail(reterr, r, "%s", error_text(why, r));
-        return on_hosts(w, wanted, work, reterr);
+
+        return 0;
 }
 
 /* ---- the decision ---- */
@@ -76,9 +77,13 @@ static int record_decision(Work *w, char **reterr) {
 
 /* The last chance to cancel. */
 static int restore_decide_check(void *world, char **reterr) {
-        int r = work_sleep(world, 0);
+        int r;
 
-        return r < 0 ? r : 1;
+        r = work_sleep(world, 0);
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 static int restore_decide_apply(void *world, char **reterr) {

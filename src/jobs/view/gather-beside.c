@@ -33,5 +33,8 @@ int view_gather_survey_and_data(Work *w, SurveyFlags flags, View *v) {
         else
                 (void) compare_in_thread(&comparison);
 
-        return r < 0 ? r : comparison.result;
+        if (r < 0)
+                return r;
+
+        return comparison.result;
 }
