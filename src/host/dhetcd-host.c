@@ -39,7 +39,7 @@ static void call_done(Call *c) {
 
         sd_bus_flush_close_unref(c->bus);
         sd_event_unref(event);
-        json_decref(c->request);
+        json_decref(c->json);
         admin_user_done(&c->admin);
         free(c->dir);
 }
@@ -64,22 +64,28 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
 
         if (!method)
                 return fail(reterr, -ENOSYS, "there is no method %s", c->method);
+
+        r = host_request_read(c->method, c->json, &c->request, reterr);
+        if (r < 0)
+                return r;
+
         c->flags = method->flags;
-        c->job = call_string(c, "job");
-        c->step = call_string(c, "step");
+        c->again = json_is_true(json_object_get(c->json, "again"));
+        c->job = json_get_string(c->json, "job");
+        c->step = json_get_string(c->json, "step");
         c->dir = c->job ? format("%s/%s", DHETCD_HOST_DIR, c->job) : NULL;
         if (c->job && !c->dir)
                 return -ENOMEM;
         /* A unit cannot ask for addresses. */
         (void) snprintf(c->address, sizeof(c->address), "%s",
-                        call_string(c, "host") ?: host_own_address((char[256]){ "" }));
+                        json_get_string(c->json, "host") ?: host_own_address((char[256]){ "" }));
         r = open_call_bus(c, reterr);
         if (r < 0)
                 return r;
         if ((method->flags & METHOD_CHANGES) && !is_unit)
                 return call_run_unit(c, ret, reterr);
         if (method->flags & METHOD_ADMIN)
-                r = admin_user_read(c->bus, json_object_get(c->request, "admin"), &c->admin, reterr);
+                r = admin_user_read(c->bus, json_object_get(c->json, "admin"), &c->admin, reterr);
         return r < 0 ? r : method->run(c, ret, reterr);
 }
 
@@ -108,8 +114,8 @@ int main(int argc, char *argv[]) {
         c.method = argv[1];
         r = is_unit ? method_files(argv[2], argv[3], c.method, &files) : 0;
         if (r >= 0)
-                r = is_unit ? json_file_read(files.request, &c.request, &why)
-                            : method_read_fd(STDIN_FILENO, &c.request, &why);
+                r = is_unit ? json_file_read(files.request, &c.json, &why)
+                            : method_read_fd(STDIN_FILENO, &c.json, &why);
         if (r >= 0)
                 r = run_method(&c, is_unit, &answer, &why);
 

@@ -22,7 +22,7 @@ executable('dhetcd-host',
   'settings/adopt-settings.c', 'settings/read-settings.c',
   c_args : '-DDHETCD_LIBEXEC_DIR="@0@"'.format(libexec),
   include_directories : src_inc,
-  dependencies : [basic, bus, disk, txn, host_request],
+  dependencies : [basic, bus, disk, txn, host_request, host_requests],
   install : true,
   install_dir : libexec)
 install_data('methods/read-users', install_dir : libexec, install_mode : 'rwxr-xr-x')

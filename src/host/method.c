@@ -11,7 +11,7 @@
 #include "request.h"
 
 uint64_t call_timeout(const Call *c) {
-        return method_timeout(c->request);
+        return method_timeout(c->json);
 }
 
 char *call_snapshot(const Call *c, const char *step) {

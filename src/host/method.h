@@ -15,6 +15,7 @@
 #include "basic/json-util.h"
 #include "host/methods/admin-user.h"
 #include "remote/host-methods.h"
+#include "remote/host-requests.h"
 
 #define METHOD_UNIT "dhetcd-host-%s-%s-%s.service" /* job, step, method */
 
@@ -23,10 +24,13 @@ typedef struct Call {
         unsigned flags;         /* remote/host-methods.h */
         const char *job, *step; /* borrowed from the request; NULL where it has none */
         char *dir;              /* host/JOB */
-        json_t *request;
-        char address[256]; /* of this host */
-        AdminUser admin;   /* METHOD_ADMIN */
-        sd_bus *bus;       /* systemd's; attached to an event loop */
+        json_t *json;           /* the request as it came */
+        HostRequest request;    /* borrows from `json` */
+        bool again;             /* an earlier call of this method in this step was begun */
+        const void *userdata;   /* of a method, for its StageWork */
+        char address[256];      /* of this host */
+        AdminUser admin;        /* METHOD_ADMIN */
+        sd_bus *bus;            /* systemd's; attached to an event loop */
 } Call;
 
 /* Each sets *ret to its answer, or leaves it NULL where it has nothing to say. */
@@ -37,9 +41,6 @@ HOST_PROCESS_METHODS(DECLARE)
 /* Runs the call as a transient unit and returns its answer. */
 int call_run_unit(const Call *c, json_t **ret, char **reterr) _must_check_;
 
-static inline const char *call_string(const Call *c, const char *name) {
-        return json_get_string(c->request, name);
-}
 uint64_t call_timeout(const Call *c); /* microseconds: what its scripts and units may take */
 
 /* [ { "file", "not_before_usec", "not_after_usec" } ] of one or two files; NULL: none. */

@@ -194,7 +194,7 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
 static bool is_same_request(const Call *c, const MethodFiles *files) {
         /* They say nothing of what is done. */
         static const char *const others[] = { "admin", "again", "by", "host", "timeout" };
-        _cleanup_json_ json_t *before = NULL, *now = json_copy(c->request);
+        _cleanup_json_ json_t *before = NULL, *now = json_copy(c->json);
 
         if (json_file_read(files->request, &before, NULL) < 0 || !now)
                 return false;
@@ -246,8 +246,8 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
                 return r < 0 ? r : 1;
         }
         /* That something runs, or does not, may not last. */
-        if (!(c->flags & METHOD_REPLAYED) || streq(call_string(c, "verb"), "start") ||
-            streq(call_string(c, "verb"), "stop"))
+        if (!(c->flags & METHOD_REPLAYED) || streq(c->request.manage_unit.verb, "start") ||
+            streq(c->request.manage_unit.verb, "stop"))
                 return 0;
         r = json_file_read(files->result, &result, NULL);
         return r >= 0 && method_answer(result, ret, NULL) >= 0;
@@ -267,8 +267,8 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
 
         if (r < 0)
                 return r;
-        if (json_object_set_new(c->request, "host", json_string(c->address)) < 0 ||
-            json_object_set_new(c->request, "again", json_boolean(path_exists(files.request) != 0)) < 0)
+        if (json_object_set_new(c->json, "host", json_string(c->address)) < 0 ||
+            json_object_set_new(c->json, "again", json_boolean(path_exists(files.request) != 0)) < 0)
                 return -ENOMEM;
         r = find_earlier(c, &files, unit, ret, reterr);
         if (r != 0)
@@ -277,7 +277,7 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
         if (r >= 0) /* first of all: a call that dies before it has begun would be answered by an earlier one */
                 r = unlink_durable(files.result);
         if (r >= 0)
-                r = json_file_write(files.request, c->request, reterr);
+                r = json_file_write(files.request, c->json, reterr);
         if (r >= 0)
                 r = start_method_unit(c, unit, &how, reterr);
         return r < 0 ? r : read_result(&files, unit, how ?: "its unit was stopped", ret, reterr);

@@ -17,8 +17,22 @@
 /* What a script or a job in systemd may take is the host's to watch; the call itself waits this much longer. */
 #define PROCESS_GRACE (75 * USEC_PER_SEC)
 
-static json_t *request(const char *job, const char *step) {
-        return json_pack("{ss ss*}", "job", job, "step", step);
+/* Adds the job and the step, either of which may be NULL, to a method's arguments, which it takes. */
+static json_t *for_job(const char *job, const char *step, json_t *arguments) {
+        _cleanup_json_ json_t *all = arguments;
+
+        if (!all || json_object_update_new(all, json_pack("{ss* ss*}", "job", job, "step", step)) < 0)
+                return NULL;
+        return TAKE_PTR(all);
+}
+
+/* The same for a call that changes the host. */
+static json_t *for_change(const char *job, const char *step, json_t *arguments, uint64_t timeout) {
+        _cleanup_json_ json_t *all = for_job(job, step, arguments);
+
+        if (!all || json_object_set_new(all, "timeout", json_integer((json_int_t) timeout)) < 0)
+                return NULL;
+        return TAKE_PTR(all);
 }
 
 /* A list of strings in an answer. *ret is NULL where it is empty. */
@@ -73,13 +87,14 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
         return ret->name ? 0 : -ENOMEM;
 }
 
-int host_survey(HostClient *h, json_t *request, json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(Survey), request, SURVEY_USEC + PROCESS_GRACE, ret, reterr);
+int host_survey(HostClient *h, const char *job, const SurveyRequest *request, json_t **ret, char **reterr) {
+        return host_client_call(h, HOST_METHOD(Survey), for_job(job, NULL, survey_request_write(request)),
+                                SURVEY_USEC + PROCESS_GRACE, ret, reterr);
 }
 
 int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(Compare), request(job, step), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Compare), for_job(job, step, json_object()), timeout, &answer, reterr);
 
         return r < 0 ? r
                      : read_string_list(h, "Compare", json_object_get(answer, "differences"), DIFFERENCES_MAX, ret,
@@ -88,7 +103,7 @@ int host_compare(HostClient *h, const char *job, const char *step, uint64_t time
 
 int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(Changes), request(job, step), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Changes), for_job(job, step, json_object()), timeout, &answer, reterr);
 
         if (r < 0)
                 return r;
@@ -100,7 +115,7 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
         _cleanup_json_ json_t *answer = NULL;
         int r;
 
-        r = host_client_call(h, HOST_METHOD(Settings), request(job, NULL), timeout, &answer, reterr);
+        r = host_client_call(h, HOST_METHOD(Settings), for_job(job, NULL, json_object()), timeout, &answer, reterr);
         if (r < 0)
                 return r;
         if (!json_is_object(json_object_get(answer, "values")) || !json_is_object(json_object_get(answer, "files")))
@@ -111,55 +126,59 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
 
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
                        char ***ret, char **reterr) {
+        const ScriptOutputRequest request = { .script = script };
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(ScriptOutput),
-                                 json_pack("{ss ss ss}", "job", job, "step", step, "script", script), timeout, &answer,
-                                 reterr);
+        int r;
 
-        return r < 0 ? r
-                     : read_string_list(h, "ScriptOutput", json_object_get(answer, "lines"), OUTPUT_LINES_MAX, ret,
-                                        reterr);
+        r = host_client_call(h, HOST_METHOD(ScriptOutput), for_job(job, step, script_output_request_write(&request)),
+                             timeout, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        return read_string_list(h, "ScriptOutput", json_object_get(answer, "lines"), OUTPUT_LINES_MAX, ret, reterr);
 }
 
 /* ---- what a host keeps of a job ---- */
 
-int host_lock(HostClient *h, const char *job, const char *coordinator, json_t *options, uint64_t timeout,
-              char **reterr) {
-        json_t *request = options ?: json_object();
-
-        if (!request || json_object_set_new(request, "job", json_string(job)) < 0 ||
-            json_object_set_new(request, "coordinator", json_string(coordinator)) < 0) {
-                json_decref(request);
-                return -ENOMEM;
-        }
-        return host_client_call(h, HOST_METHOD(Lock), request, timeout, NULL, reterr);
+int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout, char **reterr) {
+        return host_client_call(h, HOST_METHOD(Lock), for_job(job, NULL, lock_request_write(request)), timeout, NULL,
+                                reterr);
 }
 
 int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) {
-        return host_client_call(h, HOST_METHOD(Unlock), json_pack("{ss ss}", "job", job, "outcome", outcome), timeout,
+        const UnlockRequest request = { .outcome = outcome };
+
+        return host_client_call(h, HOST_METHOD(Unlock), for_job(job, NULL, unlock_request_write(&request)), timeout,
                                 NULL, reterr);
 }
 
 int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(Recall), request(job, NULL), timeout, ret, reterr);
+        return host_client_call(h, HOST_METHOD(Recall), for_job(job, NULL, json_object()), timeout, ret, reterr);
 }
 
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
                    json_t **ret, char **reterr) {
-        return host_client_call(
-                h, HOST_METHOD(TakeLock),
-                json_pack("{ss so ss}", "job", job, "from", json_from_strv(from), "coordinator", coordinator), timeout,
-                ret, reterr);
+        _cleanup_json_ json_t *lost = json_from_strv(from);
+        const TakeLockRequest request = { .from = lost, .coordinator = coordinator };
+
+        if (!lost)
+                return -ENOMEM;
+        return host_client_call(h, HOST_METHOD(TakeLock), for_job(job, NULL, take_lock_request_write(&request)),
+                                timeout, ret, reterr);
+}
+
+static int deliver(HostClient *h, const char *job, const DeliverRequest *request, uint64_t timeout, char **reterr) {
+        return host_client_call(h, HOST_METHOD(Deliver), for_job(job, NULL, deliver_request_write(request)), timeout,
+                                NULL, reterr);
 }
 
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
                  char **reterr) {
         _cleanup_free_ char *text = base64_encode(data, size);
 
-        return text ? host_client_call(h, HOST_METHOD(Deliver),
-                                       json_pack("{ss ss ss}", "job", job, "package", text, "digest", digest), timeout,
-                                       NULL, reterr)
-                    : -ENOMEM;
+        if (!text)
+                return -ENOMEM;
+        return deliver(h, job, &(DeliverRequest){ .package = text, .digest = digest }, timeout, reterr);
 }
 
 int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const void *data, size_t size,
@@ -168,10 +187,7 @@ int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const v
 
         if (!text)
                 return -ENOMEM;
-        return host_client_call(
-                h, HOST_METHOD(Deliver),
-                json_pack("{ss sI so}", "job", job, "offset", (json_int_t) offset, "backup", json_string_nocheck(text)),
-                timeout, NULL, reterr);
+        return deliver(h, job, &(DeliverRequest){ .backup = text, .offset = (int64_t) offset }, timeout, reterr);
 }
 
 int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) {
@@ -184,7 +200,7 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
                   char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         const char *digest;
-        int r = host_client_call(h, HOST_METHOD(Snapshot), request(job, step), timeout, &answer, reterr);
+        int r = host_client_call(h, HOST_METHOD(Snapshot), for_job(job, step, json_object()), timeout, &answer, reterr);
 
         if (r < 0)
                 return r;
@@ -196,32 +212,41 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
         return 0;
 }
 
-int host_change_answer(HostClient *h, const char *method, const char *job, const char *step, json_t *options,
-                       uint64_t timeout, json_t **ret, char **reterr) {
-        if (!options || json_object_set_new(options, "job", json_string(job)) < 0 ||
-            json_object_set_new(options, "step", json_string(step)) < 0 ||
-            json_object_set_new(options, "timeout", json_integer((json_int_t) timeout)) < 0) {
-                json_decref(options);
-                return -ENOMEM;
+static int change(HostClient *h, const char *method, const char *job, const char *step, json_t *arguments,
+                  uint64_t timeout, json_t **ret, char **reterr) {
+        return host_client_call(h, method, for_change(job, step, arguments, timeout), timeout + PROCESS_GRACE, ret,
+                                reterr);
+}
+
+#define DEFINE(method, function)                                                                                       \
+        int host_##function(HostClient *h, const char *job, const char *step, const method##Request *request,          \
+                            uint64_t timeout, char **reterr) {                                                         \
+                return change(h, HOST_METHOD(method), job, step, function##_request_write(request), timeout, NULL,     \
+                              reterr);                                                                                 \
         }
-        return host_client_call(h, method, options, timeout + PROCESS_GRACE, ret, reterr);
+HOST_CHANGE_REQUESTS(DEFINE)
+
+int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
+                      json_t **ret, char **reterr) {
+        return change(h, HOST_METHOD(Renew), job, step, renew_request_write(request), timeout, ret, reterr);
 }
 
-int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
-                char **reterr) {
-        return host_change_answer(h, method, job, step, options, timeout, NULL, reterr);
+int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, char **reterr) {
+        return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, reterr);
 }
 
-int host_manage_unit(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
-                     char **reterr) {
-        return host_change(h, HOST_METHOD(ManageUnit), job, step, json_pack("{ss}", "verb", verb), timeout, reterr);
+int host_unit_verb(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
+                   char **reterr) {
+        return host_manage_unit(h, job, step, &(ManageUnitRequest){ .verb = verb }, timeout, reterr);
 }
 
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) {
         _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(Undo),
-                                 json_pack("{ss ss sI}", "job", job, "step", "undo", "timeout", (json_int_t) timeout),
-                                 timeout + PROCESS_GRACE, &answer, reterr);
+        int r;
 
-        return r < 0 ? r : json_is_true(json_object_get(answer, "changed"));
+        r = change(h, HOST_METHOD(Undo), job, "undo", json_object(), timeout, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        return json_is_true(json_object_get(answer, "changed"));
 }

@@ -21,6 +21,7 @@
 #include "basic/files/digest.h"
 #include "bus/host-facts.h"
 #include "host-methods.h"
+#include "host-requests.h"
 
 /* How long a host, or its etcd, that was there and does not answer is waited for. */
 #define HOST_UNREACHABLE_SECONDS 15U
@@ -53,8 +54,7 @@ void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, 
 /* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 
-/* Each call is a method of that name with one JSON object, whose members are named here as arguments, "job" and "step"
- * among them, and answers with another. */
+/* Each call is the method of that name. host-requests.h has the arguments. */
 
 /* Describe(), Examine() → the host's facts. The second also has what only a doctor asks for, and leaves it to the
  * caller to read the answer. */
@@ -68,18 +68,11 @@ typedef struct HostAdmin {
 } HostAdmin;
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) _must_check_;
 
-/* Lock(job, coordinator, …): durably locks the host for one job, which may lock it again. `coordinator` is the
- * address of the job's host. `options` (taken; NULL: none) may have
- *   "plan"        kept as host/JOB/plan.json, it is what another host needs to take the job over:
- *                 { "job": { "job", "kind", "nodes", "options", "uid", "user", "queued_usec" }, "plan": {…},
- *                   "authorities": PEM, "revert": b (it has succeeded, and is being rolled back) }
- *   "instead_of"  the job whose lock this one takes over; it has it again where this one is rolled back
- *   "reopen"      true: the job has ended here, and is to be rolled back
+/* Lock(job, …): durably locks the host for one job, which may lock it again.
  * -EBUSY: the text names job and coordinator.
  * Unlock(job, outcome): the job has ended here, "succeeded" or "rolled-back", and nobody but `coordinator` can change
  * anything for it any more. */
-int host_lock(HostClient *h, const char *job, const char *coordinator, json_t *options, uint64_t timeout,
-              char **reterr) _must_check_;
+int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout, char **reterr) _must_check_;
 int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) _must_check_;
 
 /* Recall(job) → what this host knows of a job:
@@ -109,10 +102,10 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
  * and from then on no other is heeded. -EREMOTEIO names what is still not as it was. */
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) _must_check_;
 
-/* Survey(…): what the host can reach, as bus/survey.h has it. `request` is taken.
+/* Survey(…): what the host can reach, as bus/survey.h has it. `job` may be NULL.
  * TryConnect(urls) → results is for callers with dhetcd 1.0: for each https://ADDRESS:PORT "connected", "refused", or
  * why it cannot be reached. */
-int host_survey(HostClient *h, json_t *request, json_t **ret, char **reterr) _must_check_;
+int host_survey(HostClient *h, const char *job, const SurveyRequest *request, json_t **ret, char **reterr) _must_check_;
 
 /* Compare(job, step) → differences: what differs now: files, unit active and enabled state, presence ("absent",
  * "empty", "in-use"), owner and mode of the data directory and of its parent. *ret NULL when all is as it was. */
@@ -140,41 +133,28 @@ int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const v
 /* CheckRestore() → program, bumps: the etcdutl or etcdctl that restores, and whether it can raise the revision. */
 int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
 
-/* METHOD(job, step, timeout, …): calls that change this host. The vendor's scripts run in sandboxed units,
- * dhetcd-exec-JOB-STEP-SCRIPT.service, each for no longer than `timeout`. `options` (taken) has the other members:
- *   Generate   "servers": [ADDRESS], "cluster_id", "members" (src/deephaven/clients/membership.h). config_generator.sh
- *              on copies; the package, with the present passwords and trust in the members, is then
- *              host/JOB/package/dh_etcd_config.tgz, and nothing else is changed
- *   Unpack     "number", "members", "values": {KEY: s}. config_packager.sh unpackage-server and -client on copies,
- *              the values in config.yaml, and what came of it in place of what was there
- *   Configure  config.yaml, what the member trusts, the clients and the package: src/host/methods/configure.c
- *   Enable     enable_dh_etcd_systemd.sh, on the host itself
- *   PrepareDataDirectory  "move_aside": b. The data directory of config.yaml is absent or empty, else it is moved aside
- *              where that is allowed. It, and /var/lib/etcd/dh, become etcd's and DH_ADMIN_USER's group's
- *   FillDataDirectory     "snapshot": JOB. With the etcd.snapshot of this host's JOB, as the data of a cluster of
- *              this member alone; without it, with a copy of what this step has moved aside
- *   Defragment, Renew     src/host/maintain/defrag.c and renew.h
- *   Restore    "action", which may be repeated, and is one of
- *              stage    "sha256", "cluster", "token", "bump", "keep_used": the delivered backup, beside the data
- *              block    dh-etcd cannot be started any more; unblock: it can
- *              swap     dh-etcd is stopped, and the staged data takes the place of the present data
- *              finish   "kind", "left_out": the job is this host's origin from now on, and cannot be undone
- *              start    the same, then unblock and start; only if this host's copy of the plan says "decided"
- *   OwnDataDirectory      the data directory, /var/lib/etcd/dh and all in them become etcd's, though they are in use */
-int host_change(HostClient *h, const char *method, const char *job, const char *step, json_t *options, uint64_t timeout,
-                char **reterr) _must_check_;
-/* The same, with the method's answer, which the caller frees. */
-int host_change_answer(HostClient *h, const char *method, const char *job, const char *step, json_t *options,
-                       uint64_t timeout, json_t **ret, char **reterr) _must_check_;
+/* host_generate(), host_unpack(), host_configure(), …: the calls that change a host. The vendor's scripts run in
+ * sandboxed units, dhetcd-exec-JOB-STEP-SCRIPT.service, each for no longer than `timeout`. */
+#define DECLARE(method, function)                                                                                      \
+        int host_##function(HostClient *h, const char *job, const char *step, const method##Request *request,          \
+                            uint64_t timeout, char **reterr) _must_check_;
+HOST_CHANGE_REQUESTS(DECLARE)
+#undef DECLARE
+
+/* host_renew() with its answer, which the caller frees. */
+int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
+                      json_t **ret, char **reterr) _must_check_;
+
+/* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all in them to etcd, even while it runs. */
+int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,
+                            char **reterr) _must_check_;
 
 /* ScriptOutput(job, step, script) → lines: what that script (generate, unpackage-server, unpackage-client, enable) has
  * printed. None where it was never begun. */
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
                        char ***ret, char **reterr) _must_check_;
 
-/* ManageUnit(job, step, verb, timeout): dh-etcd.service through systemd's own bus interface, its job waited for. Verbs:
- * start, stop, restart (reset-failed first), enable, disable. What was done is not done again when the same comes
- * again, but for start and stop. Not done → -EREMOTEIO with the
- * unit's last journal lines in the text. */
-int host_manage_unit(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
-                     char **reterr) _must_check_;
+/* host_manage_unit() with only a verb. systemd's job for dh-etcd.service is waited for. A repeated call does nothing,
+ * except for start and stop. -EREMOTEIO has the unit's last journal lines in its text. */
+int host_unit_verb(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
+                   char **reterr) _must_check_;

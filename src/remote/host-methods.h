@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Every method of org.dhetcd1.Host, declared once: NAME(s request) → (s answer), two JSON objects, which host-client.h
- * describes. X(name, function, flags). The server's tables, the client's names, the bus policy (polkit/meson.build) and
+/* Every method of org.dhetcd1.Host, declared once: NAME(s request) → (s answer), two JSON objects. host-requests.h
+ * has the requests, and host-client.h the answers. X(name, function, flags). The server's tables, the client's names, the bus policy (polkit/meson.build) and
  * the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {

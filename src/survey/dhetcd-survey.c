@@ -14,6 +14,7 @@
 #include "bus/survey.h"
 #include "deephaven/cnf/cluster-cnf.h"
 #include "parts.h"
+#include "remote/host-requests.h"
 
 #define ENTRIES_MAX 4096U
 
@@ -89,14 +90,14 @@ static int list_folders(json_t *owners, char **reterr) {
         return 0;
 }
 
-static int start_clients(Tasks *tasks, json_t *request, json_t *answer) {
-        _cleanup_json_ json_t *owners = json_object();
+static int start_clients(Tasks *tasks, const json_t *clients, json_t *answer) {
+        _cleanup_json_ json_t *owners = json_object(), *request = json_deep_copy(clients);
         _cleanup_free_ char *why = NULL;
         const char *uid;
         json_t *owner;
         int r;
 
-        if (!owners)
+        if (!owners || !request)
                 return -ENOMEM;
 
         r = list_folders(owners, &why);
@@ -167,41 +168,48 @@ static int start_reading(Tasks *tasks, const char *path, TaskFunction run, json_
         return tasks_start(tasks, path, owner, run, NULL);
 }
 
-static int start_all(Tasks *tasks, const json_t *request, json_t *answer) {
+static int start_version(Tasks *tasks, const char *program) {
+        _cleanup_json_ json_t *path = json_string(program);
+
+        if (!path)
+                return -ENOMEM;
+        return tasks_start(tasks, "etcd's version", nobody, survey_etcd_version, path);
+}
+
+static int start_all(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
         int r;
 
-        if (json_object_get(request, "listen")) {
-                r = tasks_start(tasks, "the listener", nobody, survey_listen, json_object_get(request, "listen"));
+        if (request->listen) {
+                r = tasks_start(tasks, "the listener", nobody, survey_listen, request->listen);
                 if (r < 0)
                         return r;
         }
 
-        r = start_peers(tasks, json_object_get(request, "peers"), json_get_string(request, "etcd_user") ?: "etcd",
-                        answer);
+        r = start_peers(tasks, request->peers, request->etcd_user ?: "etcd", answer);
         if (r < 0)
                 return r;
 
-        if (json_is_object(json_object_get(request, "clients"))) {
-                r = start_clients(tasks, json_object_get(request, "clients"), answer);
+        if (request->clients) {
+                r = start_clients(tasks, request->clients, answer);
                 if (r < 0)
                         return r;
         }
-        if (json_get_string(request, "etcd")) {
-                r = tasks_start(tasks, "etcd's version", nobody, survey_etcd_version, json_object_get(request, "etcd"));
+        if (request->etcd) {
+                r = start_version(tasks, request->etcd);
                 if (r < 0)
                         return r;
         }
-        if (json_is_true(json_object_get(request, "package"))) {
+        if (request->package) {
                 r = start_reading(tasks, DH_PACKAGE, survey_package, answer);
                 if (r < 0)
                         return r;
         }
-        if (json_is_true(json_object_get(request, "cnf")))
+        if (request->cnf)
                 return start_reading(tasks, CNF_INSTALLED, survey_cnf, answer);
         return 0;
 }
 
-static int survey(const json_t *request, json_t *answer) {
+static int survey(const SurveyRequest *request, json_t *answer) {
         uint64_t deadline = now_boot() + SURVEY_USEC;
         _cleanup_(tasks_done) Tasks tasks = {};
         int r;
@@ -218,7 +226,9 @@ static int survey(const json_t *request, json_t *answer) {
 }
 
 int main(int argc, char *argv[]) {
-        _cleanup_json_ json_t *request = NULL, *answer = NULL;
+        _cleanup_json_ json_t *json = NULL, *answer = NULL;
+        _cleanup_free_ char *why = NULL;
+        SurveyRequest request;
         int r;
 
         if (argc != 1) {
@@ -226,14 +236,20 @@ int main(int argc, char *argv[]) {
                 return 2;
         }
 
-        request = json_loadf(stdin, JSON_REJECT_DUPLICATES, NULL);
-        if (!json_is_object(request)) {
+        json = json_loadf(stdin, JSON_REJECT_DUPLICATES, NULL);
+        if (!json_is_object(json)) {
                 fprintf(stderr, "The request is not a JSON object.\n");
                 return 2;
         }
 
+        r = survey_request_read(json, &request, &why);
+        if (r < 0) {
+                fprintf(stderr, "The request is invalid: %s\n", error_text(why, r));
+                return 2;
+        }
+
         answer = json_pack("{s[] s[] s[]}", "failures", "peers", "clients");
-        r = answer ? survey(request, answer) : -ENOMEM;
+        r = answer ? survey(&request, answer) : -ENOMEM;
         if (r < 0) {
                 fprintf(stderr, "The survey failed: %s\n", strerror(-r));
                 return EXIT_FAILURE;

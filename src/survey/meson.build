@@ -10,6 +10,6 @@ survey = declare_dependency(
   dependencies : survey_needs)
 executable('dhetcd-survey', 'dhetcd-survey.c',
   include_directories : src_inc,
-  dependencies : survey,
+  dependencies : [survey, host_requests],
   install : true,
   install_dir : libexec)

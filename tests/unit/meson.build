@@ -26,6 +26,7 @@ else
     'host-connection' : [[], [remote, declare_dependency(link_args : '-Wl,--wrap=sd_bus_start')]],
     'host-facts' : [[], bus],
     'host-history' : [[], txn],
+    'host-requests' : [[], host_requests],
     'installer' : [[], disk],
     'installer-output' : [[], disk],
     'job-steps' : [['../../src/dhetcdd/job-steps.c'], basic],

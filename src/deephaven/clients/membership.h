@@ -31,6 +31,11 @@ typedef struct Membership {
         json_t *resolved;         /* { NAME: its only address, or "" } */
 } Membership;
 
+/* Returns false for a request that names no members, or names them as dhetcd 1.0 does. */
+static inline bool membership_has_members(const json_t *request) {
+        return json_object_get(request, "members");
+}
+
 int membership_parse(const json_t *request, Membership *ret, char **reterr) _must_check_;
 void membership_done(Membership *m);
 

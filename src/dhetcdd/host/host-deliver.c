@@ -14,7 +14,7 @@
 /* Nothing is synced: the whole is verified before it is used, and is of no use after a crash. The first part replaces
  * the file, which may be a link to a job's backup. */
 static int deliver_backup(HostOperation *op, const char *folder) {
-        json_int_t offset = json_get_integer(op->request, "offset", -1);
+        int64_t offset = op->request.deliver.offset;
         _cleanup_free_ char *path = format("%s/" BACKUP_SNAPSHOT, folder);
         _cleanup_close_ int fd = -EBADF;
         _cleanup_free_ void *data = NULL;
@@ -24,7 +24,7 @@ static int deliver_backup(HostOperation *op, const char *folder) {
 
         if (!path)
                 return -ENOMEM;
-        if (offset < 0 || base64_decode(host_operation_string(op, "backup"), &data, &size) < 0)
+        if (base64_decode(op->request.deliver.backup, &data, &size) < 0)
                 return host_operation_refuse(op, "a part of a backup has an offset, and its bytes as Base64");
 
         r = mkdir_durable(folder, 0700);
@@ -45,7 +45,7 @@ static int deliver_backup(HostOperation *op, const char *folder) {
 }
 
 int host_do_deliver(HostOperation *op) {
-        const char *text = host_operation_string(op, "package"), *digest = host_operation_string(op, "digest");
+        const char *text = op->request.deliver.package, *digest = op->request.deliver.digest;
         _cleanup_free_ char *dir = host_job_dir(op->job), *folder = NULL, *path = NULL;
         _cleanup_free_ void *data = NULL;
         char actual[DIGEST_HEX_SIZE];
@@ -56,7 +56,7 @@ int host_do_deliver(HostOperation *op) {
         path = folder ? format("%s/" PACKAGE_NAME, folder) : NULL;
         if (!path)
                 return -ENOMEM;
-        if (host_operation_string(op, "backup"))
+        if (op->request.deliver.backup)
                 return deliver_backup(op, folder);
 
         r = text ? base64_decode(text, &data, &size) : -EINVAL;

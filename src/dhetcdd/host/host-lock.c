@@ -154,9 +154,8 @@ static int check_not_ended(HostOperation *op) {
 }
 
 int host_do_lock(HostOperation *op) {
-        const char *coordinator = host_operation_string(op, "coordinator"),
-                   *instead_of = host_operation_string(op, "instead_of");
-        const json_t *plan = json_object_get(op->request, "plan");
+        const char *coordinator = op->request.lock.coordinator, *instead_of = op->request.lock.instead_of;
+        const json_t *plan = op->request.lock.plan;
         bool locked = false;
         int r;
 
@@ -169,7 +168,7 @@ int host_do_lock(HostOperation *op) {
                 r = check_lock_owner(op);
                 locked = r > 0;
         }
-        if (r == 0 && !json_is_true(json_object_get(op->request, "reopen")))
+        if (r == 0 && !op->request.lock.reopen)
                 r = check_not_ended(op);
         if (r < 0)
                 return r;
@@ -213,8 +212,8 @@ static int note_lost(HostOperation *op, json_t *plan, const json_t *lost) {
 }
 
 int host_do_take_lock(HostOperation *op) {
-        const json_t *lost = json_object_get(op->request, "from");
-        const char *coordinator = host_operation_string(op, "coordinator"), *outcome;
+        const json_t *lost = op->request.take_lock.from;
+        const char *coordinator = op->request.take_lock.coordinator, *outcome;
         _cleanup_json_ json_t *plan = NULL, *ended = NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
         bool ours;
@@ -294,7 +293,7 @@ static int remove_lock(HostOperation *op) {
 /* Where another job has locked this host, this one has ended here, or never begun. The outcome first, and always:
  * there is no moment at which neither lock nor outcome keeps off a former host of the job, or a late call. */
 int host_do_unlock(HostOperation *op) {
-        const char *how = host_operation_string(op, "outcome");
+        const char *how = op->request.unlock.outcome;
         int r, locked;
 
         if (!op->job || (how && !streq(how, "succeeded") && !streq(how, "rolled-back")))

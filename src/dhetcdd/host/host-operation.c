@@ -28,7 +28,7 @@ static bool step_is_valid(const char *s) {
 
 /* How long to wait, and who asks, is no part of the request. */
 static int make_digest(HostOperation *op) {
-        _cleanup_json_ json_t *rest = json_copy(op->request);
+        _cleanup_json_ json_t *rest = json_copy(op->json);
         _cleanup_free_ char *text = NULL;
 
         if (!rest)
@@ -47,7 +47,7 @@ static json_t *parse_request_json(const char *text) {
 static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr) {
         bool needs_job = op->method->flags & (METHOD_LOCKED | METHOD_CHANGES);
         size_t size_max = op->method->flags & METHOD_LARGE ? DELIVERY_SIZE_MAX : REQUEST_SIZE_MAX;
-        const char *text, *verb;
+        const char *text;
         int r = sd_bus_message_read(m, "s", &text);
 
 #if HAVE_SD_BUS_MESSAGE_SENSITIVE
@@ -56,35 +56,38 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
 #endif
         if (r < 0)
                 return r;
-        op->request = strlen(text) <= size_max ? parse_request_json(text) : NULL;
-        if (!json_is_object(op->request))
+        op->json = strlen(text) <= size_max ? parse_request_json(text) : NULL;
+        if (!json_is_object(op->json))
                 return fail(reterr, -EINVAL, "%s takes a JSON object", op->method->name);
-        op->job = host_operation_string(op, "job");
-        op->step = host_operation_string(op, "step");
-        op->by = host_operation_string(op, "by");
+        op->job = json_get_string(op->json, "job");
+        op->step = json_get_string(op->json, "step");
+        op->by = json_get_string(op->json, "by");
         if (op->job ? !job_id_is_valid(op->job) : needs_job)
                 return fail(reterr, -EINVAL, "'%s' is not the ID of a job", SHORT(op->job ?: ""));
         if (op->step ? !step_is_valid(op->step) : (op->method->flags & METHOD_CHANGES) != 0)
                 return fail(reterr, -EINVAL, "'%s' is not the name of a step", SHORT(op->step ?: ""));
-        verb = host_operation_string(op, "verb");
-        if (verb && !step_is_valid(verb))
-                return fail(reterr, -EINVAL, "'%s' is no verb", SHORT(verb));
-        if (json_get_integer(op->request, "timeout", 0) < 0 ||
-            json_get_integer(op->request, "timeout", 0) > (json_int_t) TIMEOUT_MAX)
+
+        if (json_get_integer(op->json, "timeout", 0) < 0 ||
+            json_get_integer(op->json, "timeout", 0) > (json_int_t) TIMEOUT_MAX)
                 return fail(reterr, -EINVAL, "a call may take six hours at most");
         /* These are ours to say. */
-        (void) json_object_del(op->request, "admin");
-        (void) json_object_del(op->request, "again");
-        (void) json_object_del(op->request, "host");
+        (void) json_object_del(op->json, "admin");
+        (void) json_object_del(op->json, "again");
+        (void) json_object_del(op->json, "host");
         if (op->by && address_check(op->by) < 0)
                 return fail(reterr, -EINVAL, "'%s' is not the address of a host", SHORT(op->by));
+
+        r = host_request_read(op->method->name, op->json, &op->request, reterr);
+        if (r < 0)
+                return r;
+
         return make_digest(op);
 }
 
 /* The newest answer to AdminUser, which a preflight asks for: finding out takes too long to repeat for each step. */
 static int attach_admin_user(HostOperation *op) {
         if ((op->method->flags & METHOD_ADMIN) && !(op->method->flags & METHOD_TELLS_ADMIN) && op->host->admin)
-                return json_object_set(op->request, "admin", op->host->admin) < 0 ? -ENOMEM : 0;
+                return json_object_set(op->json, "admin", op->host->admin) < 0 ? -ENOMEM : 0;
         return 0;
 }
 
@@ -106,7 +109,7 @@ HostOperation *host_operation_free(HostOperation *op) {
         for (size_t i = 0; i < op->n_callers; i++)
                 sd_bus_message_unref(op->callers[i]);
         host_process_done(&op->process);
-        json_decref(op->request);
+        json_decref(op->json);
         json_decref(op->answer);
         free(op->why);
         free(op);

@@ -21,6 +21,7 @@
 #include "host-history.h"
 #include "host.h"
 #include "remote/host-methods.h"
+#include "remote/host-requests.h"
 
 #define HOST_FAILPOINT(op, point) FAILPOINT("host", (op)->method->name, point)
 
@@ -56,8 +57,9 @@ struct HostOperation {
         sd_bus_message *callers[CALLERS_MAX];
         size_t n_callers;
 
-        json_t *request;
-        const char *job, *step;       /* borrowed from it, or NULL */
+        json_t *json;                 /* the request as it came */
+        HostRequest request;          /* borrows from `json` */
+        const char *job, *step;       /* the same, or NULL */
         const char *by;               /* the host that works on the job; NULL where it was not said */
         char digest[DIGEST_HEX_SIZE]; /* of the request */
         HostProcess process;
@@ -91,10 +93,6 @@ int host_operation_refuse(HostOperation *op, const char *format, ...) _printf_(2
 /* Writes an event with the operation's fields; `after` is a digest or NULL. */
 void host_operation_event(HostOperation *op, EventKind kind, int priority, const char *after, const char *format, ...)
         _printf_(5, 6);
-
-static inline const char *host_operation_string(const HostOperation *op, const char *name) {
-        return json_get_string(op->request, name);
-}
 
 char *host_job_dir(const char *job); /* host/JOB */
 

@@ -67,7 +67,7 @@ static int check_undo(HostOperation *op) {
 static int spawn_host_process(HostOperation *op) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         char *const argv[] = { (char *) program, (char *) op->method->name, NULL };
-        uint64_t timeout = method_timeout(op->request) + GRACE;
+        uint64_t timeout = method_timeout(op->json) + GRACE;
         _cleanup_close_ int input = memfd_create("request", MFD_CLOEXEC);
         HostProcess *p = &op->process;
         int r;
@@ -75,7 +75,7 @@ static int spawn_host_process(HostOperation *op) {
         p->output = memfd_create("answer", MFD_CLOEXEC);
         if (input < 0 || p->output < 0)
                 return -errno;
-        r = method_write_fd(input, op->request, &op->why);
+        r = method_write_fd(input, op->json, &op->why);
         if (r >= 0)
                 r = process_spawn(argv, input, p->output, -1, &p->pid);
         if (r >= 0)
@@ -92,7 +92,7 @@ int host_process_start(HostOperation *op) {
 
         if (r < 0)
                 return r;
-        if (undoes || streq(host_operation_string(op, "verb"), "stop")) /* what is at work would start it again */
+        if (undoes || streq(op->request.manage_unit.verb, "stop")) /* what is at work would start it again */
                 cancel_others(op);
         return spawn_host_process(op);
 }

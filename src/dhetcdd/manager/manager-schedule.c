@@ -10,6 +10,8 @@
 #include "dhetcdd/v0/v0.h"
 #include "disk/add-timer.h"
 #include "manager-internal.h"
+#include "remote/host-methods.h"
+#include "remote/host-requests.h"
 
 #define SET_TIMEOUT (120 * USEC_PER_SEC)
 
@@ -77,11 +79,12 @@ static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
 
 /* Without a schedule the timer is removed. The message, unless it is NULL, is answered at the end. */
 static int set_timer(const Manager *m, sd_bus_message *message, const char *node, json_t *schedule) {
-        _cleanup_json_ json_t *request = json_pack("{ss sO*}", "node", node, "schedule", schedule);
+        _cleanup_json_ json_t *request =
+                set_timer_request_write(&(SetTimerRequest){ .node = node, .schedule = schedule });
         _cleanup_free_ char *text = request ? json_to_text(request, JSON_COMPACT) : NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = text ? sd_bus_message_new_method_call(m->bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST,
-                                                      "SetTimer")
+                                                      HOST_METHOD(SetTimer))
                      : -ENOMEM;
 
         if (r >= 0)

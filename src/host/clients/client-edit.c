@@ -52,22 +52,21 @@ static int trust_from_package(Update *u) {
         return certificates_add_all(known ? &u->trust.offers : &u->trust.add, &u->tls.servers);
 }
 
-static int update_prepare(const Call *c, const json_t *request, Update *u, char **reterr) {
+static int update_prepare(const Call *c, const ConfigureRequest *request, Update *u, char **reterr) {
         _cleanup_free_ char *path = NULL;
         int r;
 
         /* dhetcd 1.0 names the members that stay in "clients", and not the one that it replaces. */
-        u->renew = json_is_true(json_object_get(request, "renew")) ||
-                   (json_object_get(request, "clients") && !json_object_get(request, "members"));
-        u->check = json_is_true(json_object_get(request, "check"));
-        r = membership_parse(request, &u->membership, reterr);
+        u->renew = request->renew || (request->clients && !membership_has_members(request->membership));
+        u->check = request->check;
+        r = membership_parse(request->membership, &u->membership, reterr);
         if (r < 0)
                 return r;
         r = membership_trust_edit(&u->membership, TRUST_SERVERS, &u->trust);
         if (r < 0)
                 return r;
 
-        if (json_object_get(request, "clients")) {
+        if (request->clients) {
                 path = call_package_path(c);
                 if (!path)
                         return -ENOMEM;
@@ -304,12 +303,12 @@ static int update_package(const Call *c, const Stage *s, Update *u, char **reter
 
 /* ---- all of it ---- */
 
-int clients_update(const Call *c, const Stage *s, char **reterr) {
+int clients_update(const Call *c, const Stage *s, const ConfigureRequest *request, char **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_(update_done) Update u = {};
         int r;
 
-        r = update_prepare(c, c->request, &u, reterr);
+        r = update_prepare(c, request, &u, reterr);
         if (r < 0)
                 return r;
         r = client_folders_read(s, &folders, reterr);
@@ -339,7 +338,7 @@ static int set_text(json_t *object, const char *key, const char *text) {
         return value && json_object_set_new(object, key, value) < 0 ? -ENOMEM : 0;
 }
 
-int clients_preview(const Call *c, const Stage *s, const json_t *request, json_t **ret, char **reterr) {
+int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *request, json_t **ret, char **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_json_ json_t *all = json_object();
         _cleanup_(update_done) Update u = {};

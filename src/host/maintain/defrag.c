@@ -135,7 +135,7 @@ int defragment_run(const Call *c, json_t **ret, char **reterr) {
         r = call_note(c, NOTE, note, reterr);
         if (r < 0)
                 return r;
-        if (json_is_true(json_object_get(c->request, "check")))
+        if (c->request.defragment.check)
                 return run_defrag_unit(c, &d, /* check= */ true, reterr);
 
         r = manage_unit(c, "stop", call_timeout(c), reterr);

@@ -124,6 +124,13 @@ int key_pair_set_new(json_t *pair, const char *cert, const char *key, char **ret
 
 /* ---- one line of the table ---- */
 
+/* The userdata of the call. */
+typedef struct Line {
+        unsigned number;
+        const json_t *pairs;
+        const char *before_link; /* the snapshot that was taken before the line LINK */
+} Line;
+
 static int write_key_file(const char *copy, const char *key, const char *cert) {
         _cleanup_(free_secret_text) char *text = NULL;
         bool ends_line = *key && key[strlen(key) - 1] == '\n';
@@ -137,9 +144,8 @@ static int link_certificate(const char *copy, const char *key_path) {
 }
 
 /* The file gets the owner, mode and attributes that it has in the snapshot from before it became a link. */
-static int unlink_certificate(const Call *c, const json_t *pair, const char *copy, const char *text) {
-        _cleanup_free_ char *original =
-                format("%s/files%s", call_string(c, "before_link"), json_get_string(pair, "cert"));
+static int unlink_certificate(const Line *line, const json_t *pair, const char *copy, const char *text) {
+        _cleanup_free_ char *original = format("%s/files%s", line->before_link, json_get_string(pair, "cert"));
 
         if (!original)
                 return -ENOMEM;
@@ -149,7 +155,7 @@ static int unlink_certificate(const Call *c, const json_t *pair, const char *cop
 }
 
 /* Returns the pair's certificates after a line: the present ones, until the new one takes the first place. */
-static char *certificates_after(const json_t *pair, json_int_t line, const char *cert, const char *key_text) {
+static char *certificates_after(const json_t *pair, unsigned line, const char *cert, const char *key_text) {
         _cleanup_(free_secret_text) char *cert_text = NULL, *all = NULL;
         bool keeps = json_is_true(json_object_get(pair, "trusted"));
 
@@ -160,34 +166,32 @@ static char *certificates_after(const json_t *pair, json_int_t line, const char 
         return all ? certificates_in(all) : NULL;
 }
 
-static int change_files(const Call *c, const json_t *pair, const char *cert, const char *key, const char *present) {
-        json_int_t line = json_get_integer(c->request, "line", 0);
-        _cleanup_free_ char *certificates = certificates_after(pair, line, cert, present);
+static int change_files(const Line *line, const json_t *pair, const char *cert, const char *key, const char *present) {
+        _cleanup_free_ char *certificates = certificates_after(pair, line->number, cert, present);
         const char *new_key = json_get_string(pair, "new_key");
 
         if (!certificates)
                 return -EBADMSG;
-        if (line == SWAP)
+        if (line->number == SWAP)
                 return write_key_file(key, new_key, certificates);
         if (streq(cert, key))
                 return 0;
 
-        switch (line) {
+        switch (line->number) {
         case JOIN:
                 return write_key_file(key, present, certificates);
         case LINK:
                 return link_certificate(cert, json_get_string(pair, "key"));
         case UNLINK:
-                return unlink_certificate(c, pair, cert, certificates);
+                return unlink_certificate(line, pair, cert, certificates);
         default:
                 return write_key_file(key, new_key, NULL);
         }
 }
 
 /* The owner of a folder above may have put other files there. A new key goes only to whoever has the old one. */
-static int change_pair(const Call *c, const Stage *s, const json_t *pair, char **reterr) {
-        const char *expected =
-                json_get_string(pair, json_get_integer(c->request, "line", 0) > SWAP ? "new_cert" : "old");
+static int change_pair(const Line *line, const Stage *s, const json_t *pair, char **reterr) {
+        const char *expected = json_get_string(pair, line->number > SWAP ? "new_cert" : "old");
         _cleanup_(free_secret_text) char *present = NULL;
         _cleanup_free_ char *cert = NULL, *key = NULL;
         int r;
@@ -206,17 +210,17 @@ static int change_pair(const Call *c, const Stage *s, const json_t *pair, char *
         if (!belong_together(expected, present))
                 return fail(reterr, -EUCLEAN, "%s was changed by somebody else meanwhile", key);
 
-        r = change_files(c, pair, cert, key, present);
+        r = change_files(line, pair, cert, key, present);
         if (r < 0)
                 return fail(reterr, r, "%s and its key cannot be replaced: %s", cert, strerror(-r));
         return 0;
 }
 
 static int change_pairs(const Call *c, const Stage *s, char **reterr) {
-        const json_t *pairs = json_object_get(c->request, "pairs");
+        const Line *line = c->userdata;
 
-        for (size_t i = 0; i < json_array_size(pairs); i++) {
-                int r = change_pair(c, s, json_array_get(pairs, i), reterr);
+        for (size_t i = 0; i < json_array_size(line->pairs); i++) {
+                int r = change_pair(line, s, json_array_get(line->pairs, i), reterr);
 
                 if (r < 0)
                         return r;
@@ -234,15 +238,14 @@ static char *snapshot_of_line(const Call *c, unsigned line, const char *suffix) 
 
 static int run_line(const Call *c, json_t *pairs, unsigned line, char **reterr) {
         _cleanup_free_ char *step = format("%s-%u", c->step, line), *before_link = snapshot_of_line(c, LINK, "");
-        _cleanup_json_ json_t *request =
-                json_pack("{sO si ss}", "pairs", pairs, "line", (int) line, "before_link", before_link);
+        const Line userdata = { .number = line, .pairs = pairs, .before_link = before_link };
         Call one = *c;
 
-        if (!step || !request)
+        if (!step || !before_link)
                 return -ENOMEM;
 
         one.step = step;
-        one.request = request;
+        one.userdata = &userdata;
         return stage_run(&one, change_pairs, STAGE_REPLACE, reterr);
 }
 

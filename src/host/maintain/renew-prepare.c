@@ -170,7 +170,7 @@ static int check_authorities(const ClientFolders *folders, const json_t *pair, c
 
 static int unpack_server(const Call *c, const Stage *s, char **reterr) {
         static const char program[] = DH_CONFIG_PACKAGER;
-        const char *const argv[] = { program, "etcd", "unpackage-server", call_string(c, "number"), NULL };
+        const char *const argv[] = { program, "etcd", "unpackage-server", c->request.renew.number, NULL };
         _cleanup_free_ char *package = call_package_path(c);
 
         if (!package)
@@ -342,7 +342,7 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
         if (r < 0)
                 return r;
 
-        r = membership_parse(c->request, &membership, reterr);
+        r = membership_parse(c->request.renew.membership, &membership, reterr);
         if (r < 0)
                 return r;
 
@@ -355,8 +355,9 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
 }
 
 int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
-        _cleanup_json_ json_t *renewal = json_pack("{s[] s[] sO* s{s[]}}", "member", "clients", "members",
-                                                   json_object_get(c->request, "members"), "answer", "kept");
+        _cleanup_json_ json_t *renewal =
+                json_pack("{s[] s[] sO* s{s[]}}", "member", "clients", "members",
+                          json_object_get(c->request.renew.membership, "members"), "answer", "kept");
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_free_ char *path = renewal_path(c);
         int r;
@@ -372,7 +373,7 @@ int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = call_string(c, "number") ? prepare_member(c, s, &folders, renewal, reterr) : 0;
+        r = c->request.renew.number ? prepare_member(c, s, &folders, renewal, reterr) : 0;
         if (r < 0)
                 return r;
 

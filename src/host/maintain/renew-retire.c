@@ -138,7 +138,7 @@ int renewal_retire(const Call *c, const Stage *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = membership_parse(c->request, &new, reterr);
+        r = membership_parse(c->request.renew.membership, &new, reterr);
         if (r < 0 || !new.certificates_known)
                 return r;
 

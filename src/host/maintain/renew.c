@@ -63,7 +63,7 @@ static int retire(const Call *c, char **reterr) {
 }
 
 int renew_run(const Call *c, json_t **ret, char **reterr) {
-        const char *phase = call_string(c, "phase");
+        const char *phase = c->request.renew.phase;
 
         if (streq(phase, "prepare"))
                 return prepare(c, ret, reterr);

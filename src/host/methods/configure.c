@@ -1,14 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Configure: changes that a host with a configuration of its own gets, and nothing else of it. Its argument is JSON:
- *
- *   { "values": { KEY: s|null },  of config.yaml; null: the key goes
- *     "peer_trust": PEM,          certificates for the file with which the member verifies its peers
- *     "client_trust": PEM,        the same for client certificates; "trust", of dhetcd 1.0, is for both
- *     "members": …, "left": …,    the clients and the package follow: see host/clients/client-edit.h
- *     "passwords": …, "etcd_cluster_id": …,  after a restore: see host/restore/restore.h
- *     "made": STEP,               what an earlier step of the job made and kept comes first
- *     "check": true }             nothing is changed: only whether it could be */
+/* Configure: edits the files of a host that has a configuration of its own, and changes nothing else. */
 
 #include "basic/error.h"
 #include "host/clients/client-edit.h"
@@ -17,11 +9,11 @@
 #include "host/restore/restore.h"
 
 static int configure(const Call *c, const Stage *s, char **reterr) {
-        const char *peers = call_string(c, "peer_trust") ?: call_string(c, "trust");
-        const char *users = call_string(c, "client_trust") ?: call_string(c, "trust");
+        const ConfigureRequest *q = &c->request.configure;
+        const char *peers = q->peer_trust ?: q->trust, *users = q->client_trust ?: q->trust;
         int r;
 
-        r = edit_config(s, json_object_get(c->request, "values"), reterr);
+        r = edit_config(s, q->values, reterr);
         if (r < 0)
                 return r;
         if (peers || users) {
@@ -29,19 +21,18 @@ static int configure(const Call *c, const Stage *s, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        r = restore_clients(c, s, reterr);
+        r = restore_clients(q, s, reterr);
         if (r < 0)
                 return r;
 
-        if (json_object_get(c->request, "members") || json_object_get(c->request, "clients") ||
-            call_string(c, "without"))
-                return clients_update(c, s, reterr);
+        if (membership_has_members(q->membership) || q->clients || q->without)
+                return clients_update(c, s, q, reterr);
         return 0;
 }
 
 int configure_run(const Call *c, json_t **ret, char **reterr) {
-        bool check = json_is_true(json_object_get(c->request, "check"));
-        const char *made = call_string(c, "made");
+        bool check = c->request.configure.check;
+        const char *made = c->request.configure.made;
         int r = 0, changed = 0;
 
         if (made && !check)

@@ -62,7 +62,7 @@ static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
 }
 
 int enable_run(const Call *c, json_t **ret, char **reterr) {
-        uint64_t stall_timeout = (uint64_t) json_get_integer(c->request, "stall_timeout", (json_int_t) call_timeout(c));
+        uint64_t stall_timeout = (uint64_t) c->request.enable.stall_timeout ?: call_timeout(c);
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, SCRIPT);
         _cleanup_(transfer_watch_done) TransferWatch watch = {};
         int r;

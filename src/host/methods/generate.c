@@ -21,7 +21,7 @@
 #define SERVERS_MAX 64U
 
 static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
-        const json_t *servers = json_object_get(c->request, "servers");
+        const json_t *servers = c->request.generate.servers;
         const char *argv[SERVERS_MAX + 8] = { DH_CONFIG_GENERATOR, "--self-signed", "--servers" };
         size_t n = 3;
         int r;
@@ -29,7 +29,7 @@ static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
         for (size_t i = 0; i < json_array_size(servers) && i < SERVERS_MAX; i++)
                 argv[n++] = json_string_value(json_array_get(servers, i));
         argv[n++] = "--cluster-id";
-        argv[n++] = call_string(c, "cluster_id");
+        argv[n++] = c->request.generate.cluster_id;
         argv[n++] = "--root-user-dhadmin";
         r = script_run(c, &(Script){ .name = "generate", .argv = argv, .stage = stage }, reterr);
         if (r < 0)
@@ -152,7 +152,7 @@ static int make_package(const Call *c, const Stage *stage, char **reterr) {
         _cleanup_json_ json_t *scan = NULL;
         int r;
 
-        r = membership_parse(c->request, &membership, reterr);
+        r = membership_parse(c->request.generate.membership, &membership, reterr);
         if (r < 0)
                 return r;
         (void) (stage_path(stage, DH_CLIENT_DIR, &clients, NULL) < 0); /* complete_package() reports that */

@@ -176,7 +176,7 @@ static void report_election_failure(const Call *c) {
 }
 
 int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
-        const json_t *alone = json_object_get(c->request, "alone");
+        const json_t *alone = c->request.manage_unit.alone;
         _cleanup_free_ char *why = NULL;
         int r = alone ? start_election_unit(c, alone, &why) : 0;
 
@@ -184,7 +184,7 @@ int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
                 call_event(c, EVENT_WARNING, LOG_NOTICE, "etcd will wait for its election timeout: %s",
                            r == -EEXIST ? ELECTION_UNIT " is masked or in use" : error_text(why, r));
 
-        r = manage_unit(c, call_string(c, "verb"), call_timeout(c), reterr);
+        r = manage_unit(c, c->request.manage_unit.verb, call_timeout(c), reterr);
         if (alone)
                 report_election_failure(c);
         return r;

@@ -48,7 +48,7 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
                 return r;
         if (state == DATA_DIRECTORY_IN_USE && unit_has_processes(&unit))
                 return fail(reterr, -EBUSY, "%s is in use: %s runs on this host", p.path, DH_ETCD_UNIT);
-        if (state == DATA_DIRECTORY_IN_USE && !json_is_true(json_object_get(c->request, "move_aside")))
+        if (state == DATA_DIRECTORY_IN_USE && !c->request.prepare_data_directory.move_aside)
                 return fail(reterr, -ENOTEMPTY, "%s is not empty; check it, then use --move-data-aside", p.path);
 
         r = places_keep_data(c, p.path, state, reterr);
@@ -118,7 +118,7 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
 /* With the snapshot that this host's job "snapshot" saved, or with a copy of what this step has moved aside. */
 int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_free_ char *tag = format("%s.%s", c->job, c->step), *movable = NULL, *aside = NULL, *snapshot = NULL;
-        const char *saved_by = call_string(c, "snapshot");
+        const char *saved_by = c->request.fill_data_directory.snapshot;
         _cleanup_(unit_state_done) UnitState unit = {};
         DataDirectoryState state;
         DataPlace p;
@@ -131,7 +131,7 @@ int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
                 r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r >= 0 && unit_has_processes(&unit))
                 return fail(reterr, -EBUSY, "%s runs on this host", DH_ETCD_UNIT);
-        if (r >= 0 && json_is_true(json_object_get(c->request, "again"))) /* it may have died after it was filled */
+        if (r >= 0 && c->again) /* it may have died after it was filled */
                 r = data_directory_make_empty(p.path, tag, reterr);
         if (r >= 0)
                 r = data_directory_state(p.path, &state, reterr);

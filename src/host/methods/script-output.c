@@ -44,7 +44,7 @@ static int read_script_lines(const char *unit, uint64_t ended, char ***ret, size
 }
 
 int script_output_run(const Call *c, json_t **ret, char **reterr) {
-        const char *script = call_string(c, "script") ?: "";
+        const char *script = c->request.script_output.script ?: "";
         const char *method = streq(script, "generate")                ? "Generate"
                              : streq(script, "enable")                ? "Enable"
                              : strncmp(script, "unpackage-", 10) == 0 ? "Unpack"

@@ -89,8 +89,8 @@ static void log_schedule(const char *node, const char *timer, const json_t *sche
 }
 
 int set_timer_run(const Call *c, json_t **ret, char **reterr) {
-        const json_t *schedule = json_object_get(c->request, "schedule");
-        const char *node = call_string(c, "node"), *on = json_get_string(schedule, "on");
+        const json_t *schedule = c->request.set_timer.schedule;
+        const char *node = c->request.set_timer.node, *on = json_get_string(schedule, "on");
         _cleanup_close_ int lock = open(ADD_TIMERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_free_ char *timer = NULL;
         int r;

@@ -99,14 +99,14 @@ static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         r = package_inspect(package, &info, reterr); /* before any script sees it */
         if (r < 0)
                 return r;
-        r = membership_parse(c->request, &membership, reterr);
+        r = membership_parse(c->request.unpack.membership, &membership, reterr);
         if (r < 0)
                 return r;
         r = clients_keep(stage, &membership, &kept, reterr);
         if (r < 0)
                 return r;
 
-        r = run_packager(c, stage, "unpackage-server", call_string(c, "number"), reterr);
+        r = run_packager(c, stage, "unpackage-server", c->request.unpack.number, reterr);
         if (r < 0)
                 return r;
         r = run_packager(c, stage, "unpackage-client", NULL, reterr);
@@ -125,11 +125,11 @@ static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         r = member_trust_members(stage, &membership, reterr);
         if (r < 0)
                 return r;
-        r = edit_config(stage, json_object_get(c->request, "values"), reterr);
+        r = edit_config(stage, c->request.unpack.values, reterr);
         if (r < 0)
                 return r;
 
-        return json_is_true(json_object_get(c->request, "rehearsal")) ? clients_future_keep(c, stage, reterr) : 0;
+        return c->request.unpack.rehearsal ? clients_future_keep(c, stage, reterr) : 0;
 }
 
 int unpack_run(const Call *c, json_t **ret, char **reterr) {

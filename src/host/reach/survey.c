@@ -16,57 +16,85 @@
 
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
 
-static int add_future_files(const Call *c, const Stage *kept, json_t *request, char **reterr) {
-        json_t *clients = json_object_get(request, "clients"), *future;
-        const json_t *configure = json_object_get(request, "configure");
+/* Returns the request's "clients" with the files that Configure would give them. Caller frees. */
+static int with_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
+        const SurveyRequest *request = &c->request.survey;
+        _cleanup_json_ json_t *clients = NULL;
+        ConfigureRequest configure;
+        json_t *future;
         int r;
 
-        if (!json_is_object(clients))
+        if (!request->clients)
                 return 0;
 
+        clients = json_deep_copy(request->clients);
+        if (!clients)
+                return -ENOMEM;
+
         (void) json_object_del(clients, "future");
-        if (!configure)
+        if (!request->configure) {
+                *ret = TAKE_PTR(clients);
                 return 0;
+        }
         if (!c->job)
                 return fail(reterr, -EINVAL, "\"configure\" needs a job");
 
-        r = clients_preview(c, kept, configure, &future, reterr);
+        r = configure_request_read(request->configure, &configure, reterr);
         if (r < 0)
                 return r;
 
-        return json_object_set_new(clients, "future", future) < 0 ? -ENOMEM : 0;
+        r = clients_preview(c, kept, &configure, &future, reterr);
+        if (r < 0)
+                return r;
+        if (json_object_set_new(clients, "future", future) < 0)
+                return -ENOMEM;
+
+        *ret = TAKE_PTR(clients);
+        return 0;
 }
 
 /* The peers are tried as the user that etcd runs as, who may be the only one that can read its key. */
-static int add_etcd_user(const Call *c, json_t *request, char **reterr) {
+static const char *etcd_user(const UnitState *unit) {
+        if (!streq(unit->load_state, "loaded") || !unit->user)
+                return NULL;
+        return *unit->user ? unit->user : "root";
+}
+
+/* Returns the request for dhetcd-survey as text. Caller frees. */
+static int make_input(const Call *c, const Stage *kept, char **ret, char **reterr) {
+        _cleanup_json_ json_t *clients = NULL, *json = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
+        SurveyRequest request = c->request.survey;
         int r;
 
-        (void) json_object_del(request, "etcd_user");
-        if (json_array_size(json_object_get(request, "peers")) == 0)
-                return 0;
-
-        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        r = with_future_files(c, kept, &clients, reterr);
         if (r < 0)
                 return r;
-        if (!streq(unit.load_state, "loaded") || !unit.user)
-                return 0;
 
-        return json_object_set_new(request, "etcd_user", json_string(*unit.user ? unit.user : "root")) < 0 ? -ENOMEM
-                                                                                                           : 0;
+        if (json_array_size(request.peers) > 0) {
+                r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        request.clients = clients;
+        request.configure = NULL;
+        request.etcd_user = etcd_user(&unit);
+        json = survey_request_write(&request);
+        *ret = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        return *ret ? 0 : -ENOMEM;
 }
 
 int survey_run(const Call *c, json_t **ret, char **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", NULL };
         _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
-        _cleanup_json_ json_t *request = json_deep_copy(c->request);
         Command command = { "survey", "Which clients and peers work", argv, UNIT_TIMEOUT, .network = true };
         _cleanup_(stage_done) Stage kept = {};
         int r;
 
-        if (!output || !request)
+        if (!output)
                 return -ENOMEM;
-        if (!json_object_get(request, "peers") && !json_object_get(request, "clients"))
+        if (!c->request.survey.peers && !c->request.survey.clients)
                 return fail(reterr, -EINVAL, "the request has neither \"peers\" nor \"clients\"");
 
         r = c->job ? clients_future_open(c, &kept, reterr) : 0;
@@ -77,18 +105,11 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
                 command.roots = kept.roots;
         }
 
-        r = add_future_files(c, r > 0 ? &kept : NULL, request, reterr);
+        r = make_input(c, r > 0 ? &kept : NULL, &input, reterr);
         if (r < 0)
                 return r;
 
-        r = add_etcd_user(c, request, reterr);
-        if (r < 0)
-                return r;
-
-        command.input = input = json_to_text(request, JSON_COMPACT);
-        if (!input)
-                return -ENOMEM;
-
+        command.input = input;
         r = command_run(c->bus, &command, output, SURVEY_ANSWER_SIZE_MAX, reterr);
         if (r < 0)
                 return r;

@@ -113,7 +113,7 @@ int connect_all(char *const *urls, unsigned n) {
 int try_connect_run(const Call *c, json_t **ret, char **reterr) {
         const char *argv[2 + URLS_MAX + 1] = { DHETCD_LIBEXEC_DIR "/dhetcd-host", "connect" };
         const Command command = { "connect", "Which hosts can be reached", argv, UNIT_TIMEOUT, .network = true };
-        const json_t *urls = json_object_get(c->request, "urls");
+        const json_t *urls = c->request.try_connect.urls;
         char text[OUTPUT_SIZE_MAX], address[ADDRESS_MAX], *rest = NULL;
         _cleanup_json_ json_t *results = json_array();
         _cleanup_free_ char *why = NULL;

@@ -136,9 +136,8 @@ static int set_packaged_passwords(const Stage *s, const json_t *passwords, char 
         return changed ? package_store(path, p, reterr) : 0;
 }
 
-int restore_clients(const Call *c, const Stage *s, char **reterr) {
-        const json_t *passwords = json_object_get(c->request, "passwords"),
-                     *cluster_id = json_object_get(c->request, "etcd_cluster_id");
+int restore_clients(const ConfigureRequest *request, const Stage *s, char **reterr) {
+        const json_t *passwords = request->passwords, *cluster_id = request->etcd_cluster_id;
         _cleanup_strv_ char **folders = NULL;
         _cleanup_free_ char *clients = NULL;
         _cleanup_close_ int fd = -EBADF;

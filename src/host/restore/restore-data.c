@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* CheckRestore and Restore: this host's part of a restore, or of a rescue from a backup. remote/host-client.h has the
+/* CheckRestore and Restore: this host's part of a restore, or of a rescue from a backup. remote/host-requests.h has the
  * actions. */
 
 #include <inttypes.h>
@@ -48,7 +48,7 @@ static int make_command(const Call *c, const Backup *b, char ***ret, char **rete
                 return r;
         if (!config->name || !config->initial_advertise_peer_urls)
                 return fail(reterr, -ENOKEY, "%s lacks name or initial-advertise-peer-urls", DH_ETCD_CONFIG);
-        if (!call_string(c, "cluster") || !call_string(c, "token"))
+        if (!c->request.restore.cluster || !c->request.restore.token)
                 return fail(reterr, -EINVAL, "a restore needs a cluster and a token");
 
         r = restore_program_find(NULL, &program, reterr);
@@ -59,9 +59,9 @@ static int make_command(const Call *c, const Backup *b, char ***ret, char **rete
                                                           .has_checksum = b->has_checksum,
                                                           .name = config->name,
                                                           .peer_url = config->initial_advertise_peer_urls,
-                                                          .cluster = call_string(c, "cluster"),
-                                                          .token = call_string(c, "token"),
-                                                          .bump = json_get_integer(c->request, "bump", 0) },
+                                                          .cluster = c->request.restore.cluster,
+                                                          .token = c->request.restore.token,
+                                                          .bump = c->request.restore.bump },
                                        ret);
 }
 
@@ -86,15 +86,14 @@ static int stage_data(const Call *c, char **reterr) {
         r = backup_open(delivered, &b, reterr);
         if (r < 0)
                 return r;
-        r = backup_check(b, call_string(c, "sha256") ?: "", reterr);
+        r = backup_check(b, c->request.restore.sha256 ?: "", reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "what has arrived is not the backup that was proved");
         r = make_command(c, b, &command, reterr);
         if (r < 0)
                 return r;
 
-        note = json_pack("{ss sb}", "path", p.path, "keep_used",
-                         json_is_true(json_object_get(c->request, "keep_used")));
+        note = json_pack("{ss sb}", "path", p.path, "keep_used", c->request.restore.keep_used);
         if (!note || setenv("ETCDCTL_API", "3", 1) < 0)
                 return -ENOMEM;
         r = call_note(c, NOTE, note, reterr);
@@ -179,7 +178,7 @@ static int finish_swap(const Call *c, const char *step, const json_t *note, char
 static int finish_data(const Call *c, char **reterr) {
         int r;
 
-        r = origin_write(c->job, call_string(c, "kind"), json_object_get(c->request, "left_out"), reterr);
+        r = origin_write(c->job, c->request.restore.kind, c->request.restore.left_out, reterr);
         if (r < 0)
                 return r;
         return call_each_note(c, NOTE, finish_swap, reterr);
@@ -222,7 +221,7 @@ int restore_run(const Call *c, json_t **ret, char **reterr) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(actions); i++)
-                if (streq(actions[i].name, call_string(c, "action")))
+                if (streq(actions[i].name, c->request.restore.action))
                         return actions[i].run(c, reterr);
-        return fail(reterr, -EINVAL, "'%s' is no action of Restore", SHORT(call_string(c, "action") ?: ""));
+        return fail(reterr, -EINVAL, "'%s' is no action of Restore", SHORT(c->request.restore.action ?: ""));
 }

@@ -19,8 +19,6 @@ int restore_undo(const Call *c, char **reterr) _must_check_;
 
 /* ---- restore-clients.c ---- */
 
-/* Applies two members of a request to Configure:
- *
- *   "passwords": { FOLDER: { "user", "password" } }   for the client folders of that name and user, and the package
- *   "etcd_cluster_id": { "from", "to" }               hexadecimal; for each file cluster_id that has the former */
-int restore_clients(const Call *c, const Stage *s, char **reterr) _must_check_;
+/* Gives the request's passwords to the client folders of that name and user, and to the package. Updates each file
+ * cluster_id that has the former ID. */
+int restore_clients(const ConfigureRequest *request, const Stage *s, char **reterr) _must_check_;

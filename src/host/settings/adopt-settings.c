@@ -52,7 +52,7 @@ static char *copy_of_same_path(const Stage *s, const char *config_dir, const cha
 }
 
 static int place_file(const Call *c, const Stage *s, json_t *values, const char *id, const char *path, char **reterr) {
-        const char *encoded = json_get_string(json_object_get(json_object_get(c->request, "settings"), "files"), id);
+        const char *encoded = json_get_string(json_object_get(c->request.unpack.settings, "files"), id);
         _cleanup_free_ char *config_dir = NULL, *copy = NULL;
         _cleanup_(content_done) Content content = {};
         int r;
@@ -96,7 +96,7 @@ static bool has_own(const ConfigYaml *config, const char *id) {
 }
 
 int settings_adopt(const Call *c, const Stage *s, char **reterr) {
-        const json_t *given = json_object_get(json_object_get(c->request, "settings"), "values");
+        const json_t *given = json_object_get(c->request.unpack.settings, "values");
         _cleanup_free_ char *config_path = NULL, *text = NULL, *edited = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_json_ json_t *values = NULL, *paths = NULL;

@@ -63,21 +63,28 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
 }
 
 static int generate_package(Work *w, char **reterr) {
-        _cleanup_strv_ char **servers = all_nodes(w);
-        _cleanup_json_ json_t *request = NULL;
+        _cleanup_strv_ char **nodes = all_nodes(w);
+        _cleanup_json_ json_t *servers = json_from_strv(nodes), *membership = NULL;
         int r;
+
+        if (!nodes || !servers)
+                return -ENOMEM;
 
         r = on_hosts(w, is_member, describe_host, reterr);
         if (r < 0)
                 return r;
-        request = json_pack("{so ss}", "servers", json_from_strv(servers), "cluster_id", w->roster.cluster_id);
-        if (!request)
-                return -ENOMEM;
-        r = nodes_add_to_request(w, NODES_DURING_JOB, request);
+
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
         if (r < 0)
                 return r;
-        return host_change(work_this_host(w)->client, HOST_METHOD(Generate), w->job, step_generate.name,
-                           TAKE_PTR(request), w->config->step_timeout_usec, reterr);
+
+        const GenerateRequest request = {
+                .servers = servers,
+                .cluster_id = w->roster.cluster_id,
+                .membership = membership,
+        };
+        return host_generate(work_this_host(w)->client, w->job, step_generate.name, &request,
+                             w->config->step_timeout_usec, reterr);
 }
 
 /* Warns where clients get a member's certificate in place of the CA that issued it. */

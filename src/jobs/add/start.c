@@ -13,8 +13,8 @@
 int start_node(Work *w, Host *node, char **reterr) {
         const Config *config = w->config;
 
-        return host_change(node->client, HOST_METHOD(Enable), w->job, w->step->name,
-                           json_pack("{sI}", "stall_timeout", (json_int_t) config->step_timeout_usec),
+        return host_enable(node->client, w->job, w->step->name,
+                           &(EnableRequest){ .stall_timeout = (int64_t) config->step_timeout_usec },
                            config->step_timeout_usec + config->sync_timeout_usec, reterr);
 }
 

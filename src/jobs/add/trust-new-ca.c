@@ -172,8 +172,8 @@ static int trust_on_host(Work *w, Host *h, char **reterr) {
         users = certificates_format(&lacking.users);
         if (!peers || !users)
                 return -ENOMEM;
-        return host_change(h->client, HOST_METHOD(Configure), w->job, step_trust_new_ca.name,
-                           json_pack("{ss ss}", "peer_trust", peers, "client_trust", users), CALL_TIMEOUT, reterr);
+        return host_configure(h->client, w->job, step_trust_new_ca.name,
+                              &(ConfigureRequest){ .peer_trust = peers, .client_trust = users }, CALL_TIMEOUT, reterr);
 }
 
 static int unpack_if_needed(Work *w, char **reterr) {
@@ -191,14 +191,15 @@ static int unpack_if_needed(Work *w, char **reterr) {
 /* Returns 1 if every member accepts the node's certificate in a handshake, else 0. */
 static int members_accept(Work *w, Host *node, char **reterr) {
         _cleanup_(view_survey_done) ViewSurvey survey = {};
-        json_t *peers = json_array(), *answer;
+        _cleanup_json_ json_t *peers = json_array();
         size_t accepted = 0;
+        json_t *answer;
         int r;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 (void) json_array_append_new(peers, json_pack("{ss sb}", "url", h->peer_url, "tls", 1));
 
-        r = host_survey(node->client, json_pack("{so}", "peers", peers), &answer, reterr);
+        r = host_survey(node->client, NULL, &(SurveyRequest){ .peers = peers }, &answer, reterr);
         if (r < 0)
                 return r;
 

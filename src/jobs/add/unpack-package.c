@@ -47,26 +47,33 @@ static unsigned place_in_package(Work *w, const Host *node) {
 
 static int unpack_on_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
-        _cleanup_json_ json_t *request =
-                json_pack("{ss s{ss ss ss} so}", "number", number, "values", "name", h->name, "initial-cluster",
-                          cluster, "initial-cluster-state", "existing", "settings", json_deep_copy(w->shared_settings));
+        _cleanup_json_ json_t *membership = NULL, *values = NULL;
         int r;
 
-        if (!request)
+        values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state",
+                           "existing");
+        if (!number || !values)
                 return -ENOMEM;
-        if (job_traits(w->request->kind)->rehearses && json_object_set_new(request, "rehearsal", json_true()) < 0)
-                return -ENOMEM;
-        r = nodes_add_to_request(w, NODES_DURING_JOB, request);
+
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
         if (r < 0)
                 return r;
-        return host_change(h->client, HOST_METHOD(Unpack), w->job, step_unpack.name, TAKE_PTR(request),
-                           w->config->step_timeout_usec, reterr);
+
+        const UnpackRequest request = {
+                .number = number,
+                .values = values,
+                .settings = w->shared_settings,
+                .rehearsal = job_traits(w->request->kind)->rehearses,
+                .membership = membership,
+        };
+        return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
 }
 
 /* etcd joins only with an empty data directory. */
 static int prepare_data(Work *w, Host *h, char **reterr) {
-        return host_change(h->client, HOST_METHOD(PrepareDataDirectory), w->job, step_unpack.name,
-                           json_pack("{sb}", "move_aside", (int) w->request->move_data_aside), CALL_TIMEOUT, reterr);
+        return host_prepare_data_directory(h->client, w->job, step_unpack.name,
+                                           &(PrepareDataDirectoryRequest){ .move_aside = w->request->move_data_aside },
+                                           CALL_TIMEOUT, reterr);
 }
 
 static int check_new(Work *w, Host *h, char **reterr) {

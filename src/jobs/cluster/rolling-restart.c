@@ -107,7 +107,7 @@ static json_t *ids_if_alone(Work *w, const Host *h, const Voters *voters) {
 /* Restarts one member, by RestartUnit where `stop_and_start` is NULL, and proves that it has rejoined the cluster. */
 static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_start, char **reterr) {
         Voters voters = { .restarting = h };
-        json_t *request = NULL;
+        _cleanup_json_ json_t *alone = NULL;
         uint64_t begun;
         int r;
 
@@ -125,15 +125,15 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
 
         begun = now_boot();
         if (!stop_and_start)
-                request = json_pack("{ss so*}", "verb", "restart", "alone", ids_if_alone(w, h, &voters));
+                alone = ids_if_alone(w, h, &voters);
         work_progress_of(w, h, &(Progress){ .phase = "restarting", .unit = DH_ETCD_UNIT }, "restarting %s on %s",
                          DH_ETCD_UNIT, h->address);
         etcd_client_disconnect(w->etcd); /* else it takes a second longer to stop */
         if (stop_and_start)
                 r = stop_and_start(w, h, reterr);
         else
-                r = host_change(h->client, HOST_METHOD(ManageUnit), w->job, step, request, w->config->step_timeout_usec,
-                                reterr);
+                r = host_manage_unit(h->client, w->job, step, &(ManageUnitRequest){ .verb = "restart", .alone = alone },
+                                     w->config->step_timeout_usec, reterr);
         if (r < 0)
                 return r;
         r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
@@ -219,7 +219,7 @@ int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, c
 }
 
 static int restart_unit(Work *w, Host *h, char **reterr) {
-        return host_manage_unit(h->client, w->job, w->step->name, "restart", w->config->step_timeout_usec, reterr);
+        return host_unit_verb(h->client, w->job, w->step->name, "restart", w->config->step_timeout_usec, reterr);
 }
 
 int cluster_restart_together(Work *w, char **reterr) {

@@ -22,14 +22,23 @@ int snapshot_host(Work *w, Host *h, char **reterr) {
         return host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, reterr);
 }
 
+int lock_for_job(Work *w, Host *h, LockRequest request, char **reterr) {
+        request.coordinator = work_this_host(w)->address;
+        return host_lock(h->client, w->job, &request, CALL_TIMEOUT, reterr);
+}
+
 static int send_plan(Work *w, Host *h, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
-        int r = h->hold != HOLD_NONE ? work_portable_plan(w, &plan, reterr) : 0;
+        int r;
 
-        return r < 0 || !plan ? r
-                              : host_lock(h->client, w->job, work_this_host(w)->address,
-                                          json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE),
-                                          CALL_TIMEOUT, reterr);
+        if (h->hold == HOLD_NONE)
+                return 0;
+
+        r = work_portable_plan(w, &plan, reterr);
+        if (r < 0 || !plan)
+                return r;
+
+        return lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = w->revert != REVERT_NONE }, reterr);
 }
 
 int distribute_plan(Work *w, char **reterr) {

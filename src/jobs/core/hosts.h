@@ -31,6 +31,9 @@ static inline bool is_new(const Work *w, const Host *h) {
         return h->joins > 0;
 }
 
+/* Locks a host for the job; the request's coordinator is set to this host. */
+int lock_for_job(Work *w, Host *h, LockRequest request, char **reterr) _must_check_;
+
 /* Takes a snapshot of the host before the present step. */
 int snapshot_host(Work *w, Host *h, char **reterr) _must_check_;
 

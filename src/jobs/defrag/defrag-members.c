@@ -28,8 +28,8 @@ static unsigned count_chosen(const Work *w) {
 }
 
 static int check_host(Work *w, Host *h, char **reterr) {
-        return host_change(h->client, HOST_METHOD(Defragment), w->job, w->step->name, json_pack("{sb}", "check", 1),
-                           w->config->step_timeout_usec, reterr);
+        return host_defragment(h->client, w->job, w->step->name, &(DefragmentRequest){ .check = true },
+                               w->config->step_timeout_usec, reterr);
 }
 
 static int defrag_check_apply(void *world, char **reterr) {
@@ -51,7 +51,7 @@ static bool wanted(Work *w, const Host *h) {
 static int defrag_host(Work *w, Host *h, char **reterr) {
         uint64_t timeout = w->config->step_timeout_usec + w->db_size / SLOW_BYTES_PER_SEC * USEC_PER_SEC;
 
-        return host_change(h->client, HOST_METHOD(Defragment), w->job, w->step->name, json_object(), timeout, reterr);
+        return host_defragment(h->client, w->job, w->step->name, &(DefragmentRequest){}, timeout, reterr);
 }
 
 static int find_largest(Work *w, void *userdata, char **reterr) {

@@ -96,14 +96,15 @@ static int is_removed(Work *w, Host *h, char **reterr) {
 
 /* The clients on a host that was left out would find nobody, or the other members that were left out. */
 static int redirect_clients(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *request = json_object();
+        _cleanup_json_ json_t *membership = NULL;
         int r;
 
-        r = request ? nodes_add_to_request(w, NODES_REHEARSAL, request) : -ENOMEM;
+        r = nodes_membership(w, NODES_REHEARSAL, &membership);
         if (r < 0)
                 return r;
-        r = host_change(h->client, HOST_METHOD(Configure), w->job, STEP_LEFT_OUT, TAKE_PTR(request), CALL_TIMEOUT,
-                        reterr);
+
+        r = host_configure(h->client, w->job, STEP_LEFT_OUT, &(ConfigureRequest){ .membership = membership },
+                           CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
 
@@ -165,9 +166,7 @@ static int converge_left(Work *w, Host *h, Converged *ret, char **reterr) {
         r = work_portable_plan(w, &plan, reterr);
         if (r < 0)
                 return r;
-        r = host_lock(h->client, w->job, work_this_host(w)->address,
-                      json_pack("{sO sb ss*}", "plan", plan, "reopen", 1, "instead_of", instead_of), CALL_TIMEOUT,
-                      reterr);
+        r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = true, .instead_of = instead_of }, reterr);
         if (r < 0)
                 return r;
 

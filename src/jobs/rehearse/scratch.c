@@ -128,8 +128,8 @@ static int configure_node(Work *w, Host *h, const Identity *s, char **reterr) {
                                    json_pack("{ss ss}", "listen-client-urls", url, "advertise-client-urls", url)) < 0)
                 return -ENOMEM;
 
-        return host_change(h->client, HOST_METHOD(Configure), w->job, w->step->name,
-                           json_pack("{sO}", "values", values), CALL_TIMEOUT, reterr);
+        return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .values = values }, CALL_TIMEOUT,
+                              reterr);
 }
 
 int scratch_configure(Work *w, uint16_t client_port, char **reterr) {

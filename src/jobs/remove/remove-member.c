@@ -71,14 +71,14 @@ static bool is_target(const Work *w, const Host *h) {
 int remove_stop_host(Work *w, Host *h, char **reterr) {
         const char *step = step_remove_stop.name;
         _cleanup_free_ char *why = NULL;
-        int r = host_manage_unit(h->client, w->job, step, "stop", w->config->step_timeout_usec, reterr);
+        int r = host_unit_verb(h->client, w->job, step, "stop", w->config->step_timeout_usec, reterr);
 
         if (r >= 0)
-                r = host_manage_unit(h->client, w->job, step, "disable", CALL_TIMEOUT, reterr);
+                r = host_unit_verb(h->client, w->job, step, "disable", CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
-        r = host_change(h->client, HOST_METHOD(PrepareDataDirectory), w->job, step, json_pack("{sb}", "move_aside", 1),
-                        CALL_TIMEOUT, &why);
+        r = host_prepare_data_directory(h->client, w->job, step, &(PrepareDataDirectoryRequest){ .move_aside = true },
+                                        CALL_TIMEOUT, &why);
         if (r < 0)
                 work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: etcd's data were not moved aside: %s", h->address,
                            error_text(why, r));

@@ -108,8 +108,8 @@ const Step step_renew_restart = {
 int renewal_finish_host(Work *w, Host *h, char **reterr) {
         if (!w->roster.decided || !host_is_member(h))
                 return 0;
-        return host_manage_unit(h->client, w->job, step_renew_restart.name, "restart", w->config->step_timeout_usec,
-                                reterr);
+        return host_unit_verb(h->client, w->job, step_renew_restart.name, "restart", w->config->step_timeout_usec,
+                              reterr);
 }
 
 /* ---- the files ---- */
@@ -127,22 +127,20 @@ static int end_first_phase(Work *w, const char *why, char **reterr) {
                             why);
 }
 
-static int call_with_members(Work *w, Host *h, const char *method, json_t *request, char **reterr) {
-        _cleanup_json_ json_t *owned = request;
+static int drop_added_trust(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *membership = NULL, *clients = json_array();
         int r;
 
-        if (!request)
+        if (!clients)
                 return -ENOMEM;
 
-        r = nodes_add_to_request(w, NODES_AFTER_JOB, request);
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
         if (r < 0)
                 return r;
 
-        return host_change(h->client, method, w->job, w->step->name, TAKE_PTR(owned), CALL_TIMEOUT, reterr);
-}
-
-static int drop_added_trust(Work *w, Host *h, char **reterr) {
-        return call_with_members(w, h, HOST_METHOD(Configure), json_pack("{s[]}", "clients"), reterr);
+        return host_configure(h->client, w->job, w->step->name,
+                              &(ConfigureRequest){ .membership = membership, .clients = clients }, CALL_TIMEOUT,
+                              reterr);
 }
 
 static int summarize(Work *w, char **reterr) {
@@ -214,7 +212,15 @@ static int retire_check(void *world, char **reterr) {
 }
 
 static int retire_on_host(Work *w, Host *h, char **reterr) {
-        return call_with_members(w, h, HOST_METHOD(Renew), json_pack("{ss}", "phase", "retire"), reterr);
+        _cleanup_json_ json_t *membership = NULL;
+        int r;
+
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        return host_renew(h->client, w->job, w->step->name,
+                          &(RenewRequest){ .phase = "retire", .membership = membership }, CALL_TIMEOUT, reterr);
 }
 
 static int retire_apply(void *world, char **reterr) {

@@ -66,14 +66,14 @@ typedef struct Prepared {
 } Prepared;
 
 static int prepare_host(Work *w, Host *h, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *request = json_pack("{ss so*}", "phase", "prepare", "number",
-                                                   h->number > 0 ? json_sprintf("%u", h->number) : NULL);
+        _cleanup_free_ char *number = format("%u", h->number);
+        _cleanup_json_ json_t *membership = NULL;
         int r;
 
-        if (!request)
+        if (!number)
                 return -ENOMEM;
 
-        r = nodes_add_to_request(w, NODES_DURING_JOB, request);
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
         if (r < 0)
                 return r;
 
@@ -81,8 +81,12 @@ static int prepare_host(Work *w, Host *h, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        return host_change_answer(h->client, HOST_METHOD(Renew), w->job, w->step->name, TAKE_PTR(request),
-                                  w->config->step_timeout_usec, ret, reterr);
+        const RenewRequest request = {
+                .phase = "prepare",
+                .number = h->number > 0 ? number : NULL,
+                .membership = membership,
+        };
+        return host_renew_answer(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, ret, reterr);
 }
 
 static int prepare_in_thread(Work *w, Host *h, void *userdata, char **reterr) {

@@ -19,8 +19,8 @@ static int swap_check(void *world, char **reterr) {
 }
 
 static int swap_on_host(Work *w, Host *h, const char *phase, char **reterr) {
-        return host_change(h->client, HOST_METHOD(Renew), w->job, w->step->name, json_pack("{ss}", "phase", phase),
-                           w->config->step_timeout_usec, reterr);
+        return host_renew(h->client, w->job, w->step->name, &(RenewRequest){ .phase = phase },
+                          w->config->step_timeout_usec, reterr);
 }
 
 static int swap_member(Work *w, Host *h, char **reterr) {

@@ -68,16 +68,16 @@ static bool lacks_trust(Work *w, const Host *h) {
 }
 
 /* The members are named with their future certificates. Nothing is dropped, since these are not all that there are. */
-static int add_future_members(const Work *w, json_t *request) {
+static int future_membership(const Work *w, json_t **ret) {
         json_t *node;
         size_t i;
         int r;
 
-        r = nodes_add_to_request(w, NODES_DURING_JOB, request);
+        r = nodes_membership(w, NODES_DURING_JOB, ret);
         if (r < 0)
                 return r;
 
-        json_array_foreach (json_object_get(request, "members"), i, node)
+        json_array_foreach (json_object_get(*ret, "members"), i, node)
                 if (json_object_set_new(node, "tls", json_deep_copy(future_of(w, json_get_string(node, "address")))) <
                     0)
                         return -ENOMEM;
@@ -87,7 +87,7 @@ static int add_future_members(const Work *w, json_t *request) {
 int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
         _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(lacking_done) Lacking lacking = {};
-        _cleanup_json_ json_t *request = NULL;
+        _cleanup_json_ json_t *membership = NULL, *clients = json_array();
         int r;
 
         r = find_lacking(w, h, &lacking, reterr);
@@ -96,21 +96,22 @@ int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
 
         peers = certificates_format(&lacking.peers);
         users = certificates_format(&lacking.users);
-        if (!peers || !users)
+        if (!peers || !users || !clients)
                 return -ENOMEM;
 
-        request = json_pack("{s[] sb ss* ss* ss*}", "clients", "check", (int) check, "made",
-                            h->this_host ? "generate" : NULL, "peer_trust", *peers ? peers : NULL, "client_trust",
-                            *users ? users : NULL);
-        if (!request)
-                return -ENOMEM;
-
-        r = add_future_members(w, request);
+        r = future_membership(w, &membership);
         if (r < 0)
                 return r;
 
-        return host_change(h->client, HOST_METHOD(Configure), w->job, w->step->name, TAKE_PTR(request), CALL_TIMEOUT,
-                           reterr);
+        const ConfigureRequest request = {
+                .check = check,
+                .made = h->this_host ? "generate" : NULL,
+                .peer_trust = *peers ? peers : NULL,
+                .client_trust = *users ? users : NULL,
+                .membership = membership,
+                .clients = clients,
+        };
+        return host_configure(h->client, w->job, w->step->name, &request, CALL_TIMEOUT, reterr);
 }
 
 static int trust_both(Work *w, Host *h, char **reterr) {

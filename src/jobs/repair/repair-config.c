@@ -23,15 +23,18 @@ static int repair_config_apply(void *world, char **reterr) {
         Work *w = world;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_json_ json_t *options = json_pack(
-                        "{s{ss* ss*}}", "values", "initial-cluster", value_for(w, h, "config-list", "initial-cluster"),
-                        "initial-cluster-state", value_for(w, h, "config-state", "initial-cluster-state"));
-                int r = !options ? -ENOMEM
-                        : json_object_size(json_object_get(options, "values")) == 0
-                                ? 0
-                                : host_change(h->client, HOST_METHOD(Configure), w->job, step_repair_config.name,
-                                              TAKE_PTR(options), CALL_TIMEOUT, reterr);
+                _cleanup_json_ json_t *values =
+                        json_pack("{ss* ss*}", "initial-cluster", value_for(w, h, "config-list", "initial-cluster"),
+                                  "initial-cluster-state", value_for(w, h, "config-state", "initial-cluster-state"));
+                int r;
 
+                if (!values)
+                        return -ENOMEM;
+                if (json_object_size(values) == 0)
+                        continue;
+
+                r = host_configure(h->client, w->job, step_repair_config.name, &(ConfigureRequest){ .values = values },
+                                   CALL_TIMEOUT, reterr);
                 if (r < 0)
                         return r;
         }

@@ -9,9 +9,7 @@
 
 static int lock_host_for_repair(Work *w, Host *h, json_t *plan, char **reterr) {
         const json_t *left = json_object_get(repair_find(w, "lock-left", h->address), "fix");
-        int r = host_lock(h->client, w->job, work_this_host(w)->address,
-                          json_pack("{sO ss*}", "plan", plan, "instead_of", json_get_string(left, "job")), CALL_TIMEOUT,
-                          reterr);
+        int r = lock_for_job(w, h, (LockRequest){ .plan = plan, .instead_of = json_get_string(left, "job") }, reterr);
 
         return r < 0 ? r : snapshot_host(w, h, reterr);
 }

@@ -18,8 +18,7 @@ static int repair_owner_apply(void *world, char **reterr) {
                         continue;
                 r = snapshot_host(w, h, reterr);
                 if (r >= 0)
-                        r = host_change(h->client, HOST_METHOD(OwnDataDirectory), w->job, step_repair_owner.name,
-                                        json_object(), CALL_TIMEOUT, reterr);
+                        r = host_own_data_directory(h->client, w->job, step_repair_owner.name, CALL_TIMEOUT, reterr);
         }
         return r;
 }

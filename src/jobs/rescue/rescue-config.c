@@ -18,24 +18,24 @@ static int rescue_config_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
-        _cleanup_json_ json_t *request =
-                json_pack("{s{ss ss ss*}}", "values", "initial-cluster", cluster, "initial-cluster-state", "new",
-                          "force-new-cluster", forces(w) ? "true" : NULL);
+        _cleanup_json_ json_t *membership = NULL, *values = NULL;
         int r;
 
-        if (!request)
+        values = json_pack("{ss ss ss*}", "initial-cluster", cluster, "initial-cluster-state", "new",
+                           "force-new-cluster", forces(w) ? "true" : NULL);
+        if (!values)
                 return -ENOMEM;
         r = describe_host(w, own, reterr);
         if (r < 0)
                 return r;
-        r = nodes_add_survivor(w, own, request);
+        r = nodes_of_survivor(w, own, &membership);
         if (r < 0)
                 return r;
-        r = restore_add_passwords(w, request);
-        if (r < 0)
-                return r;
-        r = host_change(own->client, HOST_METHOD(Configure), w->job, step_rescue_config.name, TAKE_PTR(request),
-                        CALL_TIMEOUT, reterr);
+
+        const ConfigureRequest request = { .values = values,
+                                           .membership = membership,
+                                           .passwords = restore_passwords(w) };
+        r = host_configure(own->client, w->job, step_rescue_config.name, &request, CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
 

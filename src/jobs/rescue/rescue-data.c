@@ -14,14 +14,14 @@
 static int use_copy(Work *w, Host *own, char **reterr) {
         int r;
 
-        r = host_change(own->client, HOST_METHOD(PrepareDataDirectory), w->job, step_rescue_data.name,
-                        json_pack("{sb}", "move_aside", 1), CALL_TIMEOUT, reterr);
+        r = host_prepare_data_directory(own->client, w->job, step_rescue_data.name,
+                                        &(PrepareDataDirectoryRequest){ .move_aside = true }, CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
 
         work_progress(w, "copying the data directory");
-        return host_change(own->client, HOST_METHOD(FillDataDirectory), w->job, step_rescue_data.name, json_object(),
-                           FILL_TIMEOUT, reterr);
+        return host_fill_data_directory(own->client, w->job, step_rescue_data.name, &(FillDataDirectoryRequest){},
+                                        FILL_TIMEOUT, reterr);
 }
 
 static int use_backup(Work *w, Host *own, char **reterr) {

@@ -15,8 +15,7 @@ static int rescue_lock_apply(void *world, char **reterr) {
 
         own->hold = HOLD_LOCKED;
         if (r >= 0)
-                r = host_lock(own->client, w->job, own->address, json_pack("{ss*}", "instead_of", stuck), CALL_TIMEOUT,
-                              reterr);
+                r = lock_for_job(w, own, (LockRequest){ .instead_of = stuck }, reterr);
         return r < 0 ? r : snapshot_host(w, own, reterr);
 }
 

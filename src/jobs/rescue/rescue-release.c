@@ -28,8 +28,8 @@ static int rescue_release_apply(void *world, char **reterr) {
         r = rescue_stop_forcing(w, step_rescue_release.name, reterr);
         if (r < 0)
                 return r;
-        return host_manage_unit(own->client, w->job, step_rescue_release.name, "restart", w->config->step_timeout_usec,
-                                reterr);
+        return host_unit_verb(own->client, w->job, step_rescue_release.name, "restart", w->config->step_timeout_usec,
+                              reterr);
 }
 
 static int rescue_release_prove(void *world, char **reterr) {

@@ -29,14 +29,19 @@ static int note_once(Work *w, const char *what, char **reterr) {
 
 /* Only where it has to be changed: it is tried for days. */
 int rescue_stop_forcing(Work *w, const char *step, char **reterr) {
+        _cleanup_json_ json_t *values = json_pack("{sn}", "force-new-cluster");
         HostClient *own = work_this_host(w)->client;
         _cleanup_(host_facts_done) HostFacts facts = {};
-        int r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
+        int r;
 
+        if (!values)
+                return -ENOMEM;
+
+        r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
         if (r < 0 || (facts.has_config && !facts.config.force_new_cluster))
                 return r;
-        return host_change(own, HOST_METHOD(Configure), w->job, step,
-                           json_pack("{s{sn}}", "values", "force-new-cluster"), CALL_TIMEOUT, reterr);
+
+        return host_configure(own, w->job, step, &(ConfigureRequest){ .values = values }, CALL_TIMEOUT, reterr);
 }
 
 /* Enabled last: no boot starts it with force-new-cluster, with which etcd drops, once more after a crash, what its log
@@ -46,7 +51,7 @@ int rescue_start_alone(Work *w, const char *step, char **reterr) {
         uint64_t timeout = w->config->step_timeout_usec;
         int r;
 
-        r = host_manage_unit(own->client, w->job, step, "start", timeout, reterr);
+        r = host_unit_verb(own->client, w->job, step, "start", timeout, reterr);
         if (r >= 0)
                 r = note_once(w, "ready", reterr);
         else if (!host_is_unreachable(r)) /* without an answer it may have started */
@@ -54,7 +59,7 @@ int rescue_start_alone(Work *w, const char *step, char **reterr) {
         if (r >= 0 && !w->request->rescue.snapshot)
                 r = rescue_stop_forcing(w, step, reterr);
         if (r >= 0 && json_is_true(txn_recall(w->transaction, "enabled")))
-                r = host_manage_unit(own->client, w->job, step, "enable", CALL_TIMEOUT, reterr);
+                r = host_unit_verb(own->client, w->job, step, "enable", CALL_TIMEOUT, reterr);
         if (r >= 0)
                 r = rescue_wait_alone(w, timeout, reterr);
         return r < 0 ? r : note_once(w, "answered", reterr);
@@ -164,8 +169,8 @@ static int rescue_start_happened(void *world, char **reterr) {
 int rescue_stop_again(Work *w, char **reterr) {
         return !work_was_begun(w, &step_rescue_start, 0)
                        ? 0
-                       : host_manage_unit(work_this_host(w)->client, w->job, "rescue-start-undo", "stop",
-                                          w->config->step_timeout_usec, reterr);
+                       : host_unit_verb(work_this_host(w)->client, w->job, "rescue-start-undo", "stop",
+                                        w->config->step_timeout_usec, reterr);
 }
 
 const Step step_rescue_start = {

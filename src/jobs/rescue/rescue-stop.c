@@ -18,10 +18,10 @@ static int rescue_stop_apply(void *world, char **reterr) {
         enabled = streq(facts.unit.unit_file_state, "enabled");
         r = txn_remember(w->transaction, "enabled", json_boolean(enabled), reterr);
         if (r >= 0 && enabled)
-                r = host_manage_unit(own->client, w->job, step_rescue_stop.name, "disable", CALL_TIMEOUT, reterr);
+                r = host_unit_verb(own->client, w->job, step_rescue_stop.name, "disable", CALL_TIMEOUT, reterr);
         return r < 0 ? r
-                     : host_manage_unit(own->client, w->job, step_rescue_stop.name, "stop",
-                                        w->config->step_timeout_usec, reterr);
+                     : host_unit_verb(own->client, w->job, step_rescue_stop.name, "stop", w->config->step_timeout_usec,
+                                      reterr);
 }
 
 const Step step_rescue_stop = {

@@ -35,7 +35,7 @@ static int rescue_verify_apply(void *world, char **reterr) {
         uint64_t timeout = w->config->step_timeout_usec;
         int r;
 
-        r = host_manage_unit(own->client, w->job, step_rescue_verify.name, "start", timeout, reterr);
+        r = host_unit_verb(own->client, w->job, step_rescue_verify.name, "start", timeout, reterr);
         if (r < 0)
                 return r;
         r = rescue_wait_alone(w, timeout, reterr);

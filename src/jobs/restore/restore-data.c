@@ -187,8 +187,8 @@ int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
         if (r < 0)
                 return r;
         if (!streq(h->facts.data_directory.state, "in-use")) {
-                r = host_change(h->client, HOST_METHOD(PrepareDataDirectory), w->job, w->step->name, json_object(),
-                                CALL_TIMEOUT, reterr);
+                r = host_prepare_data_directory(h->client, w->job, w->step->name, &(PrepareDataDirectoryRequest){},
+                                                CALL_TIMEOUT, reterr);
                 if (r < 0)
                         return r;
         }
@@ -198,35 +198,45 @@ int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
                 return r;
 
         /* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
-        return host_change(h->client, HOST_METHOD(Restore), w->job, w->step->name,
-                           json_pack("{ss ss ss ss sI sb}", "action", "stage", "sha256", w->backup->sha256, "cluster",
-                                     cluster, "token", json_get_string(note, "token"), "bump",
-                                     json_get_integer(note, "bump", 0), "keep_used", w->request->kind == JOB_RESCUE),
-                           STAGE_TIMEOUT, reterr);
+        const RestoreRequest request = {
+                .action = "stage",
+                .sha256 = w->backup->sha256,
+                .cluster = cluster,
+                .token = json_get_string(note, "token"),
+                .bump = json_get_integer(note, "bump", 0),
+                .keep_used = w->request->kind == JOB_RESCUE,
+        };
+        return host_restore(h->client, w->job, w->step->name, &request, STAGE_TIMEOUT, reterr);
 }
 
 int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) {
-        return host_change(h->client, HOST_METHOD(Restore), w->job, step,
-                           json_pack("{ss ss so}", "action", action, "kind", job_traits(w->request->kind)->name,
-                                     "left_out", left_out_addresses(w)),
-                           w->config->step_timeout_usec, reterr);
+        _cleanup_json_ json_t *left_out = left_out_addresses(w);
+        const RestoreRequest request = {
+                .action = action,
+                .kind = job_traits(w->request->kind)->name,
+                .left_out = left_out,
+        };
+
+        if (!left_out)
+                return -ENOMEM;
+        return host_restore(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
 }
 
-int restore_add_passwords(const Work *w, json_t *request) {
-        if (!w->backup || json_object_size(w->backup->passwords) == 0)
-                return 0;
-        return json_object_set_new(request, "passwords", json_deep_copy(w->backup->passwords)) < 0 ? -ENOMEM : 0;
+const json_t *restore_passwords(const Work *w) {
+        return w->backup && json_object_size(w->backup->passwords) > 0 ? w->backup->passwords : NULL;
 }
 
 /* ---- afterwards ---- */
 
 static int set_cluster_id(Work *w, Host *h, char **reterr) {
         const char *old = json_get_string(txn_recall(w->transaction, NOTE), "old_cluster");
+        _cleanup_json_ json_t *change =
+                json_pack("{ss so}", "from", old, "to", json_sprintf("%" PRIx64, w->roster.etcd_cluster_id));
 
-        return host_change(h->client, HOST_METHOD(Configure), w->job, w->step->name,
-                           json_pack("{s{ss so}}", "etcd_cluster_id", "from", old, "to",
-                                     json_sprintf("%" PRIx64, w->roster.etcd_cluster_id)),
-                           CALL_TIMEOUT, reterr);
+        if (!change)
+                return -ENOMEM;
+        return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .etcd_cluster_id = change },
+                              CALL_TIMEOUT, reterr);
 }
 
 /* A host that has taken the job over has no such note, and nor has a rescue that an earlier release began. */

@@ -55,8 +55,7 @@ static int record_on_host(Work *w, Host *h, char **reterr) {
         r = work_portable_plan(w, &plan, reterr);
         if (r < 0)
                 return r;
-        return host_lock(h->client, w->job, work_this_host(w)->address, json_pack("{sO}", "plan", plan), CALL_TIMEOUT,
-                         reterr);
+        return lock_for_job(w, h, (LockRequest){ .plan = plan }, reterr);
 }
 
 static int record_decision(Work *w, char **reterr) {
@@ -128,8 +127,7 @@ static int start_member(Work *w, Host *h, char **reterr) {
         if (!streq(h->facts.unit.load_state, "not-found"))
                 return 0;
 
-        return host_change(h->client, HOST_METHOD(Enable), w->job, step, json_object(), w->config->step_timeout_usec,
-                           reterr);
+        return host_enable(h->client, w->job, step, &(EnableRequest){}, w->config->step_timeout_usec, reterr);
 }
 
 int restore_finish_host(Work *w, Host *h, char **reterr) {

@@ -45,9 +45,7 @@ static int restore_lock_apply(void *world, char **reterr) {
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 h->hold = HOLD_LOCKED;
-                r = host_lock(h->client, w->job, work_this_host(w)->address,
-                              json_pack("{sO ss*}", "plan", plan, "instead_of", w->request->rescue.job), CALL_TIMEOUT,
-                              reterr);
+                r = lock_for_job(w, h, (LockRequest){ .plan = plan, .instead_of = w->request->rescue.job }, reterr);
                 if (r < 0)
                         return r;
         }
@@ -168,25 +166,24 @@ static char *trust_of_unpacked(const Work *w) {
 
 static int configure_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL), *trust = trust_of_unpacked(w);
-        _cleanup_json_ json_t *request = NULL;
+        _cleanup_json_ json_t *membership = NULL, *values = NULL;
         int r;
 
-        if (host_is_member(h))
-                request = json_pack("{s{ss ss} ss*}", "values", "initial-cluster", cluster, "initial-cluster-state",
-                                    "new", "peer_trust", trust);
-        else
-                request = json_object();
-        if (!request)
+        values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+        if (!values)
                 return -ENOMEM;
 
-        r = nodes_add_to_request(w, NODES_AFTER_JOB, request);
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
         if (r < 0)
                 return r;
-        r = restore_add_passwords(w, request);
-        if (r < 0)
-                return r;
-        return host_change(h->client, HOST_METHOD(Configure), w->job, step_restore_config.name, TAKE_PTR(request),
-                           CALL_TIMEOUT, reterr);
+
+        const ConfigureRequest request = {
+                .values = host_is_member(h) ? values : NULL,
+                .peer_trust = host_is_member(h) ? trust : NULL,
+                .membership = membership,
+                .passwords = restore_passwords(w),
+        };
+        return host_configure(h->client, w->job, step_restore_config.name, &request, CALL_TIMEOUT, reterr);
 }
 
 static int restore_config_apply(void *world, char **reterr) {

@@ -37,16 +37,14 @@ static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", restore_package_number(w->backup, h->address)),
                             *cluster = work_initial_cluster(w, NULL);
         const char *step = step_restore_unpack.name;
-        _cleanup_json_ json_t *request = NULL;
+        _cleanup_json_ json_t *membership = NULL, *values = NULL;
         char digest[DIGEST_HEX_SIZE];
         int r;
 
-        request = json_pack("{ss s{ss ss ss} so*}", "number", number, "values", "name", h->name, "initial-cluster",
-                            cluster, "initial-cluster-state", "new", "settings",
-                            json_deep_copy(json_object_get(w->backup->manifest, "settings")));
-        if (!request)
+        values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state", "new");
+        if (!number || !values)
                 return -ENOMEM;
-        r = nodes_add_to_request(w, NODES_REHEARSAL, request);
+        r = nodes_membership(w, NODES_REHEARSAL, &membership);
         if (r < 0)
                 return r;
 
@@ -61,8 +59,14 @@ static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
         r = host_deliver(h->client, w->job, w->backup->package, w->backup->package_size, digest, CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
-        return host_change(h->client, HOST_METHOD(Unpack), w->job, step, TAKE_PTR(request),
-                           w->config->step_timeout_usec, reterr);
+
+        const UnpackRequest request = {
+                .number = number,
+                .values = values,
+                .settings = json_object_get(w->backup->manifest, "settings"),
+                .membership = membership,
+        };
+        return host_unpack(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
 }
 
 static bool has_fresh_host(const Work *w) {

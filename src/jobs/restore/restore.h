@@ -32,8 +32,8 @@ int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr)
 int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) _must_check_;
 /* Calls an action of Restore that takes no more than what the roster says. Safe to call from on_hosts(). */
 int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) _must_check_;
-/* Adds the backup's passwords to a request for Configure. */
-int restore_add_passwords(const Work *w, json_t *request) _must_check_;
+/* Returns the backup's passwords for a request to Configure, or NULL if it has none. */
+const json_t *restore_passwords(const Work *w);
 /* Checks that the restored cluster has the backup's revision, and gives the client folders its ID. */
 int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) _must_check_;
 /* Logs a line of the plan; a probe returns it among its notes. */

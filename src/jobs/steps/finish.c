@@ -22,55 +22,78 @@ static json_t *addresses_of_nodes(Work *w) {
 }
 
 /* On the host of a member that leaves, an endpoint on the loopback interface is that member. */
-static void add_loopback_names(json_t *request) {
+static void add_loopback_names(json_t *membership) {
         static const char *const loopback[] = { "localhost", "127.0.0.1", "::1" };
-        json_t *names = json_object_get(json_array_get(json_object_get(request, "left"), 0), "names");
+        json_t *names = json_object_get(json_array_get(json_object_get(membership, "left"), 0), "names");
 
         for (size_t i = 0; i < ELEMENTSOF(loopback); i++)
                 (void) json_array_append_new(names, json_string(loopback[i]));
 }
 
-static int make_request(Work *w, const Host *h, bool check, json_t **ret) {
+/* A request, with the JSON that it borrows. */
+typedef struct Finish {
+        ConfigureRequest request;
+        json_t *membership, *clients, *values;
+} Finish;
+
+static void finish_done(Finish *f) {
+        json_decref(f->membership);
+        json_decref(f->clients);
+        json_decref(f->values);
+}
+
+static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
-        _cleanup_json_ json_t *request = NULL;
         int r;
 
-        if (job_traits(w->request->kind)->adds)
-                request = json_pack("{so sb sb ss*}", "clients", addresses_of_nodes(w), "check", (int) check, "renew",
-                                    (int) (h->joins > 0), "made", h->this_host ? step_generate.name : NULL);
-        else
-                request = json_pack("{ss}", "without", w->request->old);
-        if (!request || !cluster)
-                return -ENOMEM;
-        if (h->number > 0 && !host_leaves(h) &&
-            json_object_set_new(request, "values",
-                                json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new")) < 0)
-                return -ENOMEM;
-
-        r = nodes_add_to_request(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, request);
+        r = nodes_membership(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, &ret->membership);
         if (r < 0)
                 return r;
         if (host_leaves(h))
-                add_loopback_names(request);
-        *ret = TAKE_PTR(request);
-        return 0;
+                add_loopback_names(ret->membership);
+
+        if (h->number > 0 && !host_leaves(h)) {
+                ret->values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+                if (!ret->values)
+                        return -ENOMEM;
+        }
+
+        ret->request = (ConfigureRequest){ .membership = ret->membership, .values = ret->values };
+        if (!job_traits(w->request->kind)->adds) {
+                ret->request.without = w->request->old;
+                return 0;
+        }
+
+        ret->request.clients = ret->clients = addresses_of_nodes(w);
+        ret->request.check = check;
+        ret->request.renew = h->joins > 0;
+        ret->request.made = h->this_host ? step_generate.name : NULL;
+        return ret->clients ? 0 : -ENOMEM;
 }
 
 int finish_request(Work *w, const Host *h, json_t **ret) {
-        return make_request(w, h, /* check= */ false, ret);
+        _cleanup_(finish_done) Finish f = {};
+        int r;
+
+        r = make_request(w, h, /* check= */ false, &f);
+        if (r < 0)
+                return r;
+
+        *ret = configure_request_write(&f.request);
+        return *ret ? 0 : -ENOMEM;
 }
 
 int finish_host(Work *w, Host *h, bool check, char **reterr) {
-        json_t *request;
+        _cleanup_(finish_done) Finish f = {};
         int r;
 
         if (w->request->kind == JOB_REPAIR) /* it has no new members to announce */
                 return 0;
-        r = make_request(w, h, check, &request);
+        r = make_request(w, h, check, &f);
         if (r < 0)
                 return r;
-        return host_change(h->client, HOST_METHOD(Configure), w->job, check ? step_unpack.name : step_finish.name,
-                           request, CALL_TIMEOUT, reterr);
+        return host_configure(h->client, w->job, check ? step_unpack.name : step_finish.name, &f.request, CALL_TIMEOUT,
+                              reterr);
 }
 
 static int apply_to_host(Work *w, Host *h, char **reterr) {

@@ -19,9 +19,7 @@ static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **r
                 int r;
 
                 h->hold = HOLD_LOCKED;
-                r = host_lock(h->client, w->job, work_this_host(w)->address,
-                              json_pack("{sO sb}", "plan", plan, "reopen", w->revert != REVERT_NONE), CALL_TIMEOUT,
-                              &why);
+                r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = w->revert != REVERT_NONE }, &why);
                 if (r >= 0)
                         return 0;
                 if (r == -EBUSY && host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) >= 0 &&

@@ -106,7 +106,7 @@ static bool has_certificates(const Host *h) {
         return *(json_get_string(peer, "chain") ?: "") != '\0' || !json_get_string(peer, "trust");
 }
 
-int nodes_add_to_request(const Work *w, NodesMoment moment, json_t *request) {
+int nodes_membership(const Work *w, NodesMoment moment, json_t **ret) {
         _cleanup_json_ json_t *members = json_array(), *left = json_array(), *resolved = resolve_endpoints();
         bool known = moment == NODES_AFTER_JOB;
         int r;
@@ -135,13 +135,11 @@ int nodes_add_to_request(const Work *w, NodesMoment moment, json_t *request) {
                         return r;
         }
 
-        if (json_object_update_new(request, json_pack("{sO sO sb}", "members", members, "left", left,
-                                                      "certificates_known", (int) known)) < 0)
-                return -ENOMEM;
-        return 0;
+        *ret = json_pack("{sO sO sb}", "members", members, "left", left, "certificates_known", (int) known);
+        return *ret ? 0 : -ENOMEM;
 }
 
-int nodes_add_survivor(const Work *w, const Host *own, json_t *request) {
+int nodes_of_survivor(const Work *w, const Host *own, json_t **ret) {
         _cleanup_json_ json_t *left = json_array(), *resolved = resolve_endpoints();
         _cleanup_json_ json_t *node = node_new(own->address, resolved);
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
@@ -180,7 +178,6 @@ int nodes_add_survivor(const Work *w, const Host *own, json_t *request) {
                         return -ENOMEM;
         }
 
-        if (json_object_update_new(request, json_pack("{s[O] sO}", "members", node, "left", left)) < 0)
-                return -ENOMEM;
-        return 0;
+        *ret = json_pack("{s[O] sO}", "members", node, "left", left);
+        return *ret ? 0 : -ENOMEM;
 }

@@ -12,8 +12,8 @@ typedef enum NodesMoment {
         NODES_AFTER_JOB,
 } NodesMoment;
 
-/* Sets "members", "left" and "certificates_known" of a request, by the roster and the hosts' facts. */
-int nodes_add_to_request(const Work *w, NodesMoment moment, json_t *request) _must_check_;
+/* Returns the membership of a request, by the roster and the hosts' facts. Caller frees. */
+int nodes_membership(const Work *w, NodesMoment moment, json_t **ret) _must_check_;
 
 /* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
-int nodes_add_survivor(const Work *w, const Host *own, json_t *request) _must_check_;
+int nodes_of_survivor(const Work *w, const Host *own, json_t **ret) _must_check_;

@@ -165,12 +165,17 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
         return NULL;
 }
 
-static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost *host, json_t **ret) {
-        _cleanup_json_ json_t *peers = json_array(), *configure = NULL;
+static int ask_host(Work *w, const Survey *s, Host *h, const ViewHost *host, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *peers = json_array(), *configure = NULL, *listen = listener_request(s, host);
+        _cleanup_json_ json_t *clients =
+                clients_request(s->view, host, s->flags & SURVEY_KNOWN_LOGINS ? h->logins : NULL);
         bool vendor_files = s->flags & SURVEY_VENDOR_FILES,
              new_node = is_in_scratch_cluster(s->view, host->address) ||
                         ((s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host));
         int r;
+
+        if (!peers || !clients)
+                return -ENOMEM;
 
         r = list_peers(s, host, peers);
         if (r < 0)
@@ -182,12 +187,16 @@ static int make_request(Work *w, const Survey *s, const Host *h, const ViewHost 
                         return r;
         }
 
-        *ret = json_pack("{sO so so* ss* sO* ss* sb sb}", "peers", peers, "clients",
-                         clients_request(s->view, host, s->flags & SURVEY_KNOWN_LOGINS ? h->logins : NULL), "listen",
-                         listener_request(s, host), "etcd", new_node ? etcd_program(s->view, host) : NULL, "configure",
-                         configure, "job", configure ? w->job : NULL, "package", (int) vendor_files, "cnf",
-                         (int) vendor_files);
-        return *ret ? 0 : -ENOMEM;
+        const SurveyRequest request = {
+                .peers = peers,
+                .listen = listen,
+                .clients = clients,
+                .configure = configure,
+                .etcd = new_node ? etcd_program(s->view, host) : NULL,
+                .package = vendor_files,
+                .cnf = vendor_files,
+        };
+        return host_survey(h->client, configure ? w->job : NULL, &request, ret, reterr);
 }
 
 /* Each login costs a member a bcrypt hash, which is most of a survey's time. */
@@ -206,7 +215,7 @@ static void remember_logins(Host *h, const json_t *answer) {
 static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
         const Survey *s = userdata;
         ViewHost *host = view_host(s->view, h->address);
-        json_t *request = NULL, *answer = NULL;
+        json_t *answer = NULL;
         int r;
 
         if (!host || !host->facts.answer)
@@ -214,12 +223,8 @@ static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
         if (has_not_started(s->view, host) && !(s->flags & (SURVEY_NEW_NODES | SURVEY_WAITING_NODES)))
                 return 0;
 
-        r = make_request(w, s, h, host, &request);
-        if (r < 0)
-                return r;
-
         view_survey_done(&host->survey);
-        r = host_survey(h->client, request, &answer, &host->survey.error);
+        r = ask_host(w, s, h, host, &answer, &host->survey.error);
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0) {
