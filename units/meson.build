@@ -13,7 +13,7 @@ adding = 'man:dhetcd-add@.service(8) man:dhetcd(1)'
 foreach unit, what : {
   'dhetcd-add@.service' : ['Add %I to the etcd cluster', 'add -- %I', adding],
   'dhetcd-scheduled@.service' : ['Add %I to the etcd cluster, as scheduled', 'add --scheduled -- %I', adding],
-  'dhetcd-backup.service' : ['Save a snapshot of etcd\'s data', 'backup', 'man:dhetcd(1)'],
+  'dhetcd-backup.service' : ['Save a backup of etcd\'s data', 'backup', 'man:dhetcd(1)'],
 }
   configure_file(input : 'dhetcd-add@.service.in', output : unit, install_dir : units_dir,
     configuration : configuration_data({

@@ -18,20 +18,19 @@ Starting *dhetcd-add@*_ADDRESS_ asks *dhetcdd*(8) for a job that adds the host w
 its end. The result of the job is the result of the unit: *systemctl start* fails when the node was not added.
 
 *systemctl start*
-	blocks until the job has ended, its turn in the queue included. With *--no-block* it returns at once.
+	blocks until the job has ended, including its time in the queue. With *--no-block* it returns at once.
 
 *systemctl status*
-	shows the present step, or which job is waited for, and at the end the outcome.
+	shows the present step or the job that is being waited for, and finally the outcome.
 
 *systemctl stop*
-	cancels the job, and returns when everything is rolled back. A job whose last node has been promoted to a voting member
-	goes forward to its end instead.
+	cancels the job, and returns when everything is rolled back. A job whose last node has been promoted is completed instead.
 
 *systemctl reboot*
-	in the middle of it: the unit ends at once, and the next boot goes on with the job.
+	ends the unit at once. The job continues after the next boot.
 
-The exit status is that of *dhetcd*(1). The work itself is done in *dhetcd-job-*_JOB_*.service*: killing the front door
-(*systemctl kill -s KILL*) leaves the job running; *dhetcd watch* comes back to it.
+The exit status is that of *dhetcd*(1). The job itself runs in *dhetcd-job-*_JOB_*.service*. Killing *dhetcd-add@*_ADDRESS_
+(*systemctl kill -s KILL*) leaves the job running, and *dhetcd watch* shows it again.
 
 The colons of an IPv6 address need no escaping in a unit's name:
 
@@ -41,20 +40,21 @@ The colons of an IPv6 address need no escaping in a unit's name:
 
 	systemctl start dhetcd-add@10.128.1.150 dhetcd-add@10.128.1.151
 
-is one job, as *dhetcd add 10.128.1.150 10.128.1.151* is, with the nodes in this order: all hosts are prepared at once, and either
-all nodes are added or none. To find out
-what belongs together, *dhetcdd*(8) begins what a unit asked for when a second is over and all *dhetcd-add@* units that
-systemd is starting have asked, after ten seconds at the latest. Who asks with the same options until then, also by another
-command, becomes part of the job; who asks later has a job of its own, which waits for its turn.
+is one job, like *dhetcd add 10.128.1.150 10.128.1.151*, with the nodes in this order: all hosts are prepared at once, and
+either all nodes are added or none. To find out which units belong together, *dhetcdd*(8) waits at least one second and at
+most ten, until all *dhetcd-add@* units that systemd is starting have sent their requests. A request with the same options
+that arrives in that time joins the job, even if it comes from another command. A later request gets its own job, which is
+queued.
 
 The result of the job is the result of each of its units, and each shows its present step. *systemctl stop* of one of them
 cancels the job, with all of its nodes.
 
 # THE TIMER
 
-*dhetcd schedule* gives *dhetcd-add@*_ADDRESS_*.timer* its date, in a drop-in, and enables it; *dhetcd unschedule* takes both away.
-At the date it starts *dhetcd-scheduled@*_ADDRESS_*.service*, which is *dhetcd-add@*_ADDRESS_*.service* with all nodes and options
-of the schedule. Without a drop-in the timer never elapses. A date at which the host was down is not caught up later.
+*dhetcd schedule* sets the date of *dhetcd-add@*_ADDRESS_*.timer* in a drop-in, and enables the timer; *dhetcd unschedule*
+undoes both. At the date, the timer starts *dhetcd-scheduled@*_ADDRESS_*.service*, which is like
+*dhetcd-add@*_ADDRESS_*.service* but has all nodes and options of the schedule. Without a drop-in, the timer never elapses.
+If the host is down at the date, the addition is skipped.
 
 # SEE ALSO
 

@@ -10,41 +10,42 @@ dhetcd-doctor - what dhetcd doctor finds, and what it fixes
 
 # DESCRIPTION
 
-Find what is wrong with the cluster and its hosts: clients that do not work, members that cannot reach each other or have different data,
-why a learner does not start, a config.yaml that is not like the member list, certificates that expire soon, and what jobs have left.
-Nothing is changed. Each finding is a row, and below it what was seen and the command that fixes it, with the host to run it on. Hosts are
-this one and all members; where the cluster gives no member list, those that this host's config.yaml names. The exit code is 0 where
-nothing is wrong (notes do not count), 3 where something is wrong or could not be checked, 1 where it could not be asked. polkit asks for
-*org.dhetcd1.inspect*.
+Finds problems of the cluster and its hosts: clients that do not work, members that cannot reach each other or have
+different data, a learner that does not start, a config.yaml that does not match the member list, certificates that expire
+soon, and leftovers of jobs. Nothing is changed. Each finding is a row, followed by its evidence and the command that fixes
+it, with the host to run it on. The examined hosts are this one and all members; if etcd returns no member list, those that
+this host's config.yaml names. The exit code is 0 if nothing is wrong (notes do not count), 3 if something is wrong or could
+not be checked, and 1 if the examination could not run. Needs the polkit action *org.dhetcd1.inspect*.
 
 Jobs run the same checks before their first change, before each promotion, and at their end; see *dhetcd-steps*(7).
 
-With *--fix*, a job, which *list*, *show* and the journal know, repairs what is *fixable*: lock the hosts, write
-config.yaml (*config-list*, *config-state*; nothing is restarted), give data directories to etcd (*data-owner*), examine all of it
-once more, and last remove a *dead-learner* that has never started, has no data and is no job's. A *lock-left* is
-released. Where any of it fails, all of it is rolled back, and the exit code is the job's; else what is left is shown, and decides the
-exit code. Refused while another job runs or waits. All else is only reported with its command. polkit asks for *org.dhetcd1.repair*.
+With *--fix*, an ordinary job repairs the findings that are *fixable*. It locks the hosts, corrects config.yaml without a
+restart (*config-list*, *config-state*), gives data directories to etcd (*data-owner*), releases a *lock-left*, and checks
+everything again. Last, it removes a *dead-learner* that has never started, has no data and belongs to no job. If any step
+fails, the whole job is rolled back, and the exit code is the job's. Otherwise the remaining findings are shown, and decide
+the exit code. The job is refused while another one is running or queued. Needs *org.dhetcd1.repair*.
 
 # FINDINGS
 
-With *--json=* an array of objects with *id*, *severity* ("error": it does not work, "warning": it will not,
-"note": good to know), *host* (or null), *cause*, *evidence*, *command*, *where* (the host to run it on; null: here) and *fixable*.
+With *--json=*, the output is an array of objects with *id*, *severity* ("error": it does not work; "warning": it will stop
+working; "note": for information), *host* (or null), *cause*, *evidence*, *command*, *where* (the host to run the command
+on; null for this one) and *fixable*.
 
 *host-silent*
-	A host cannot be examined; ssh's own words are in the evidence.
+	A host cannot be examined. The evidence has ssh's own message.
 
 *root-client-missing*
-	_/etc/sysconfig/deephaven/etcd/client/root_ is not there, or lacks a file, on this host or on a member. Unpack it as the
-	page does only from a package with the passwords that are in use; every job of dhetcd leaves such a one.
+	_/etc/sysconfig/deephaven/etcd/client/root_ is missing, or lacks a file, on this host or on a member. Unpack it as the
+	vendor's page does, but only from a package that has the passwords in use; every job of dhetcd leaves such a package.
 
 *cluster-silent*, *alarm*
-	No quorum, or no member answers; etcd has raised an alarm, such as NOSPACE: a cluster that refuses writes for one is not
-	lost, and needs no rescue.
+	The cluster has no quorum, or no member answers; etcd has raised an alarm, such as NOSPACE. A cluster that refuses writes
+	because of an alarm is not lost, and needs no rescue.
 
 *cluster-split*
-	An endpoint of the root client, or a member's URL, answers for another cluster, as members do that return after a restore. This host's
-	own member decides which cluster dhetcd uses; without a running one, jobs are refused. After a rescue or restore by dhetcd the finding
-	names the current cluster, and the members that were left out and still run.
+	An endpoint of the root client, or a member's URL, answers for another cluster, as happens when members return after a
+	restore. This host's own member decides which cluster dhetcd uses; if it is not running, jobs are refused. After a rescue or
+	restore by dhetcd, the finding names the current cluster, and the members that were left out and are still running.
 
 *data-differs*
 	The voters have different hashes of their data at one revision. The member that differs from the majority is named.
@@ -54,10 +55,11 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	may work, and yet not survive the failure of a third member.
 
 *client-broken*, *client-incomplete*, *client-left-over*
-	Each folder below _/etc/sysconfig/deephaven/etcd/client_ is tried on its host, as its owner, with its own _endpoints_, _cacert_,
-	_authority_, _cert_, _key_, _user_ and _password_. A file is unusable, the login fails, or an endpoint cannot be used or is another
-	cluster's; no endpoint leads to one of the members; an endpoint is no member's and does not answer. At most 64 folders a host with 16
-	endpoints each are tried.
+	Each folder below _/etc/sysconfig/deephaven/etcd/client_ is tested on its host, as its owner, with its own _endpoints_,
+	_cacert_, _authority_, _cert_, _key_, _user_ and _password_. *client-broken*: a file is unusable, the login fails, or an
+	endpoint fails or belongs to another cluster. *client-incomplete*: no endpoint reaches one of the members.
+	*client-left-over*: an endpoint is not a member's, and does not answer. At most 64 folders per host are tested, with 16
+	endpoints each.
 
 *settings-differ*
 	A key of config.yaml that is not a member's own, or a file that it names, differs from that of most members.
@@ -68,8 +70,8 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	After a change of members *cnf-stale* stays until the installer has run with the corrected _cluster.cnf_.
 
 *room-low*, *database-full*
-	The file system of a member's data lacks room for seven WAL files of 64 MiB, two more than it has at least, and for the database to grow
-	by a quarter or 64 MiB; the database has reached nine tenths of _quota-backend-bytes_.
+	The file system of a member's data has too little space for its WAL files (seven of 64 MiB, and at least two more than it
+	has) and for the database to grow by a quarter or 64 MiB; the database has reached nine tenths of _quota-backend-bytes_.
 
 *database-fragmented*
 	At least half of a member's database, and 32 MiB, is unused. *dhetcd defrag* gives it back.
@@ -78,37 +80,38 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	A check could not be made, for example on a host with an older dhetcd. The evidence says which, and why.
 
 *dead-learner*, *learner-left*
-	A learner that does not answer blocks every further addition; one that answers was not promoted, and no job is at work.
+	A learner that does not answer blocks every further addition; a learner that answers was not promoted, and no job is
+	running.
 
 *phantom-voter*
-	A member that votes but has never started, is answered for by another member, or whose host has neither its data nor etcd
-	running. It counts for the quorum.
+	A voter has never started, a different member answers at its address, or its host has neither its data nor a running etcd.
+	It still counts towards the quorum.
 
 *voter-silent*, *voter-behind*
-	A member with its data does not answer. Where its host is silent, too, and never comes back, it is removed or replaced.
-	A member answers, but follows no leader or lags by more than 1000 entries.
+	A member that has its data does not answer; if its host is permanently lost, remove or replace it. A member answers, but has
+	no leader or lags by more than 1000 entries.
 
 *version-mixed*, *version-hazard*, *dhetcd-version*
-	Versions of etcd that differ, or in which something is known to go wrong (a note); versions of dhetcd that differ.
+	The members' versions of etcd differ; the version has known defects (a note); the hosts' versions of dhetcd differ.
 
 *version-untested*
 	etcd is newer than the newest that dhetcd is tested with: a warning for a minor version, a note for a patch level. An addition warns
-	of both, and goes on.
+	of both, and continues.
 
 *admin-user-unset*, *admin-user-differs*
-	_dh_users_ sets no DH_ADMIN_USER, or none that is known; its name is not the same everywhere.
+	_dh_users_ does not set DH_ADMIN_USER to an existing user; the name differs between hosts.
 
 *learner-state-new*, *learner-data-left*, *data-owner*
-	The page's troubleshooting: a learner with _initial-cluster-state: new_; one that has never started, but has data; a data
-	directory, or an entry of it, that does not belong to etcd, or not to the group of DH_ADMIN_USER.
+	The cases under Troubleshooting on the vendor's page: a learner has _initial-cluster-state: new_; a learner has never
+	started, but has data; a data directory, or an entry in it, does not belong to etcd and the group of DH_ADMIN_USER.
 
 *member-count-unequal*, *cluster-id-mismatch*
-	What the journal of dh-etcd says, of a day at most, where the member is not healthy.
+	A member is not healthy, and dh-etcd has logged this error within the last day.
 
 *config-unusable*, *config-list*, *config-state*, *config-own*, *config-strict*, *config-force*
-	A member's config.yaml: not there or not readable; _initial-cluster_ lacks a voter or names who is no member;
-	_initial-cluster-state_ is still _existing_; name, peer URL or token are not the member's; _strict-reconfig-check_ is off;
-	_force-new-cluster_ is on.
+	A member's config.yaml is missing or unreadable; its _initial-cluster_ lacks a voter or names a host that is not a member;
+	its _initial-cluster-state_ is still _existing_; its name, peer URL or token is not the member's; _strict-reconfig-check_ is
+	off; _force-new-cluster_ is on.
 
 *certificate-ends*, *certificate-ended*
 	A certificate, or a CA, of a member's config.yaml expires within 60 days; it has expired, or is not valid yet. *dhetcd renew* makes new ones.
@@ -117,10 +120,10 @@ With *--json=* an array of objects with *id*, *severity* ("error": it does not w
 	*dhetcd-backup.timer* is enabled on a host, but the last good backup on any host is more than 50 hours old.
 
 *lock-left*
-	A host is locked by a job that is not open on its own host. Where that host does not answer, that is not known.
+	A host is locked by a job that has ended on its own host, or whose host does not answer.
 
 *job-stuck*, *job-open*
-	A job is stuck; one is at work (a note), so that other findings may be its doing.
+	A job is stuck; a job is running (a note), which may be the cause of other findings.
 
 # SEE ALSO
 

@@ -13,18 +13,17 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 # VERBS
 
 *cnf show*, *cnf check*
-	Show the nodes of the installer's _cluster.cnf_ with their roles and addresses, or only what is wrong with it: a _DH_NODE_n__ key that is
-	there twice, gaps in _n_, roles that are neither true nor false, values that do not end in their line, and what is listed under CLUSTER.CNF. The exit code of
-	*check* is 1 where something is an error. The file is _/etc/sysconfig/deephaven/cluster.cnf_; see *--file=* and
-	*--installer-dir=*. Done as the user who runs it; nothing in the file is ever run.
+	Show the nodes of the installer's _cluster.cnf_ with their roles and addresses, or show only its problems: a duplicate
+	_DH_NODE_n__ key, gaps in _n_, roles that are neither true nor false, values that do not end in their line, and those listed
+	under CLUSTER.CNF. *check* exits with 1 if it finds an error. The default file is _/etc/sysconfig/deephaven/cluster.cnf_;
+	see *--file=* and *--installer-dir=*. The file is read with the caller's rights, and nothing in it is executed.
 
 *cnf add* [_HOST_...]
-	Step 1 of the vendor's page: drop what the installer generated, from _DH_NODE_COUNT=_ on, and add each _HOST_ as an etcd
-	node with the next _n_, with the roles of *--role=*. One that is there in other roles gets _ROLE_ETCD=true_ in its own
-	place. Everything else, comments and unknown keys too, is kept byte for byte. What is changed is shown as a diff; the
-	file is replaced atomically, and the old one kept beside it as _cluster.cnf.TIME.bak_. Refused, with nothing changed, where
-	*check* finds an error, or a _HOST_ is an etcd node in it already. Without _HOST_ only the generated part is dropped, so
-	that the installer's jar can be run again.
+	Step 1 of the vendor's page: drop the generated part, from _DH_NODE_COUNT=_ on, and add each _HOST_ as an etcd node with the
+	next _n_ and the roles of *--role=*. An existing node with other roles gets _ROLE_ETCD=true_. Everything else is kept byte
+	for byte, including comments and unknown keys. The change is shown as a diff. The file is replaced atomically, and the old
+	one is kept beside it as _cluster.cnf.TIME.bak_. The command is refused if *check* finds an error, or a _HOST_ is already an
+	etcd node. Without _HOST_, only the generated part is dropped, so that the installer's jar can be run again.
 
 	_HOST_ is a host name, an address, or _NAME_=_ADDRESS_. A new node gets a _NAME_: for an address, the name that resolves to it
 	on this host. An address without a name is its own _NAME_; it is refused if the file has a _DH_DOMAIN_ROOT_, or a node
@@ -32,42 +31,47 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	node has one. _NAME_=_ADDRESS_ also gives that route to a node of the file whose name does not resolve.
 
 *cnf remove* [*--all-roles*] _HOST_...
-	After *dhetcd remove*, *replace* or *rescue*: drop the generated part, and make each _HOST_ cease to be an etcd node. A node with other roles gets
-	_ROLE_ETCD=false_. Any other node, and with *--all-roles* every one, loses its lines, and the nodes after it move up by one number;
-	comments stay. The diff and the old file are as with *cnf add*. Refused where _HOST_ is not an etcd node of the file, or is the last.
+	After *dhetcd remove*, *replace* or *rescue*: drop the generated part, and remove each _HOST_ from the etcd nodes. A node
+	with other roles gets _ROLE_ETCD=false_. Any other node, and with *--all-roles* every one, loses its lines, and later nodes
+	are renumbered; comments stay. The diff and the old file are as with *cnf add*. Refused if _HOST_ is not an etcd node of the
+	file, or is the last one.
 
 *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]
-	Steps 2 and 8 of the vendor's page: run the installer's jar, where _cluster.cnf_ lacks what it generates, and
-	_master_install.sh_, as the user who owns _DIR_; nobody else, but root, may be able to change what is in it. Both are
-	transient units of their own. _DIR_ may lie in _/tmp_, as in the vendor's examples. They have a terminal, for *sudo*(8) with _requiretty_; a question
-	that is asked there gets the end of the file as its answer. Every line is in the journal, those that report an error as warnings. It is a job like any other, and
-	succeeds where the installer does, or, with *--expect=etcd-setup-check*, where that
-	failed in _etcd_configure.sh.setup_check_ and nowhere else, as the page says it does as long as the new nodes are no
-	members. Otherwise it has *failed*: what the installer has done stays. It is refused where another job runs or waits.
-	polkit asks for *org.dhetcd1.install*.
+	Steps 2 and 8 of the vendor's page: run the installer's jar if _cluster.cnf_ lacks its generated part, and then
+	_master_install.sh_. Both run in transient units as the user who owns _DIR_, and only that user and root may be able to
+	change its contents. _DIR_ may be in _/tmp_, as in the vendor's examples. The programs have a terminal, for *sudo*(8) with
+	_requiretty_; a prompt on it reads end-of-file. Every line of output is logged, and errors as warnings.
+
+	The job succeeds if the installer does. With *--expect=etcd-setup-check*, it also succeeds if the installer fails only in
+	_etcd_configure.sh.setup_check_, as the page says it does until the new nodes are members. Otherwise the job has *failed*,
+	and the installer's changes stay. It is refused while another job is running or queued. Needs the polkit action
+	*org.dhetcd1.install*.
 
 *grow* *--installer-dir=*_DIR_ _NODE_...
-	The vendor's page from its first step to its last, as one job: *cnf add*, *install* up to the expected failure, *add*, and *install* to its
-	end. What is so already is skipped: after a failure, once its cause is fixed, the same command does the rest. When the nodes cannot be
-	added, they are taken out again as with *add*; _cluster.cnf_ keeps them (the old one is beside it), and what the installer copied to them
-	stays. It is refused, with nothing changed, where *cnf add* would refuse a node. Where the installer fails, the job has *failed*; nodes that are members by then stay members. The options of *add* hold. For roles of the new nodes run *cnf add* with *--role=* first. polkit asks for *org.dhetcd1.install* alone, which
-	names the nodes: who may have the installer change every host may have them added.
+	The whole vendor's page in one job: *cnf add*, *install* up to the expected failure, *add*, and *install* to completion.
+	Finished parts are skipped, so after a failure the same command does the rest. If the nodes cannot be added, the addition is
+	rolled back as with *add*; they stay in _cluster.cnf_ (the old file is beside it), and so do the files that the installer
+	copied to them. The job is refused if *cnf add* would refuse a node. If the installer fails, the job has *failed*, and nodes
+	that are already members stay members. The options of *add* apply. To give the new nodes other roles, run *cnf add* with
+	*--role=* first. Needs only *org.dhetcd1.install*, whose details name the nodes: a user who may run the installer on every
+	host may also add them.
 
 # WHAT A JOB LEAVES TO DO
 
-A job that changes the members, or runs the installer up to its expected failure, ends with what is left for the operator. The lines begin with
-"Left to do:"; they are in the terminal, the journal, *dhetcd show* and the report, and in JSON as *left*. They follow from etcd's member list,
-the installed _cluster.cnf_ of the job's host, and the one in the installer's folder. That folder is the job's own, the one from which this host
-ran the installer last, or _DH_LOCAL_DIR_. Each has one of these IDs:
+A job that changes the members, or runs the installer up to its expected failure, ends with a list of tasks for the
+operator. The lines begin with "Left to do:". They appear on the terminal, in the journal, in *dhetcd show* and the report,
+and in JSON as *left*. They are derived from etcd's member list, the installed _cluster.cnf_ of the job's host, and the one
+in the installer's folder. That folder is the one given to the job, the one from which this host last ran the installer, or
+_DH_LOCAL_DIR_. Each task has one of these IDs:
 
 _cnf-add_, _cnf-remove_
-	_cluster.cnf_ lacks a member, or has an etcd node that is no member.
+	_cluster.cnf_ lacks a member, or has an etcd node that is not a member.
 
 _cnf-check_
 	_cluster.cnf_ has errors, was not found, or has names that do not resolve.
 
 _add_
-	After *install --expect=etcd-setup-check*: the new nodes are no members yet.
+	After *install --expect=etcd-setup-check*: the new nodes are not yet members.
 
 _installer_
 	The installer has not run with the present members.

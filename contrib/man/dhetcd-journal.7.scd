@@ -6,71 +6,72 @@ dhetcd-journal - what dhetcd writes to the journal
 
 # DESCRIPTION
 
-Every line of dhetcd belongs to one kind of event, with a *MESSAGE_ID* that has an entry in the catalog (*journalctl -x*): what
-happened, whether it is a problem, and the next command. What was requested, what was odd, and how it ended; then the whole
-story, with a line for each step:
+Every line that dhetcd logs has a *MESSAGE_ID* for its kind of event. The catalog (*journalctl -x*) explains each kind: what
+happened, whether it is a problem, and the next command. The first command below shows a job's request, warnings and end; the
+second adds a line for each step:
 
 	journalctl -p notice DHETCD_JOB=60a00d4f++
 journalctl DHETCD_JOB=60a00d4f
 
-The same filter shows, on every other host, what the job did there. What fails or waits in the same way again has a line a minute.
-Only programs need to know when a step has begun: that is in the journal of the job's worker alone, _dhetcd-job-60a00d4f.service_.
+On any other host, the same filter shows what the job did on that host. A failure or wait that repeats is logged once a minute.
+The start of a step is logged only in the journal of the job's worker, _dhetcd-job-60a00d4f.service_.
 
 # FIELDS
 
-A field that means nothing for an event is absent.
+A field that does not apply to an event is absent.
 
 *DHETCD_JOB*
-	The job, 8 hexadecimal digits.
+	The job's ID, 8 hexadecimal digits.
 
 *DHETCD_STEP*, *DHETCD_STEP_INDEX*, *DHETCD_STEP_COUNT*
-	The step, its place in the plan from 1, and how many there are.
+	The step, its position in the plan (from 1), and the number of steps.
 
 *DHETCD_NODE*
-	The address of the node that is added. Absent where the event is about several.
+	The address of the node that is added. Absent if the event is about several.
 
 *DHETCD_HOST*
 	The address of the host that the event is about.
 
 *DHETCD_PHASE*
-	Of a step: intent, done, skipped, failed, progress, outage, restarting, restarted (with *DHETCD_HOST*), undo, undone, undo-failed,
-	retry. "outage" comes before the restart of a member that the quorum needs.
+	The phase of a step: intent, done, skipped, failed, progress, outage, restarting, restarted (with *DHETCD_HOST*), undo, undone,
+	undo-failed or retry. "outage" is logged before the restart of a member that the quorum needs.
 
 *DHETCD_UNIT*
 	The unit that the event is about.
 
 *DHETCD_MEMBER_ID*
-	The member's id in etcd, in hexadecimal.
+	The member's ID in etcd, in hexadecimal.
 
 *DHETCD_HASH_BEFORE*, *DHETCD_HASH_AFTER*
-	SHA-256 of what was changed.
+	The SHA-256 of the changed files, before and after the change.
 
 *DHETCD_WHAT*, *DHETCD_DONE*, *DHETCD_TOTAL*, *DHETCD_RATE*
-	How far something that takes long has come: what is counted ("bytes" of the snapshot, "entries" of the raft log), how many
-	there are, how many there will be, and, where it is known, how many a second.
+	The progress of a long step: the unit ("bytes" of a backup, "entries" of the raft log), the amount done, the total, and the
+	rate per second if it is known.
 
 *DHETCD_ACTION*, *DHETCD_CALLER_UID*, *DHETCD_CALLER_COMM*, *DHETCD_CALLER_UNIT*
-	Of *ACCESS_DENIED*: what polkit did not allow, and to whom: the user's id, and the name and unit of its process.
+	For *ACCESS_DENIED*: the action that polkit denied, and the caller's user ID, process name and unit.
 
 *ERRNO*
-	The number of the error.
+	The error number.
 
-The lines of the vendor's scripts, which are units *dhetcd-exec-\**, have *DHETCD_JOB*, too: in the journal of the host where a script
-ran with *DHETCD_STEP*, *DHETCD_HOST* and *DHETCD_UNIT*, and without a *MESSAGE_ID*. The journal of the job's host gets the newest of them, some hundred, as *SCRIPT_OUTPUT*: when the step is done or undone.
+The vendor's scripts run as the units *dhetcd-exec-\**. On the host where a script ran, its output has *DHETCD_JOB*, *DHETCD_STEP*,
+*DHETCD_HOST* and *DHETCD_UNIT*, but no *MESSAGE_ID*. Its last 499 lines are also copied to the journal of the job's host, as
+*SCRIPT_OUTPUT*.
 
 # EVENTS
 
 *JOB_QUEUED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a01++
-Job JOB was requested; or a further node that became part of it.
+Job JOB was requested. Also logged when another node joins a queued job.
 
 *JOB_WAITING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a02++
-Job JOB waits for another job.
+Job JOB is waiting for another job.
 
 *JOB_REFUSED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a03++
-Job JOB was refused; nothing was changed by it.
+Job JOB was refused, and changed nothing.
 
 *JOB_SUCCEEDED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a04++
@@ -82,27 +83,19 @@ Job JOB was rolled back.
 
 *JOB_STUCK*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a06++
-Job JOB is stuck and needs you.
+Job JOB is stuck and needs attention.
 
 *JOB_CANCELED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a07++
-Job JOB was canceled before anything was changed for it.
+Job JOB was canceled.
 
 *TXN_RECOVERING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0d++
 Job JOB is being recovered.
 
-*TXN_REVERT_REFUSED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a41++
-The nodes of job JOB were not taken out: not all is as dhetcd left it.
-
-*JOB_REVERTING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a42++
-Job JOB is being rolled back.
-
 *STEP_STARTED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0e++
-Step STEP has begun. Without *DHETCD_JOB*, see above.
+Step STEP has started. It has no *DHETCD_JOB*; see above.
 
 *STEP_DONE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0f++
@@ -118,39 +111,95 @@ Step STEP failed.
 
 *STEP_PROGRESS*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a12++
-Step STEP goes on.
+Step STEP is in progress.
 
 *STEP_UNDOING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a13++
-The job is being undone, since step STEP failed.
+Job JOB is being rolled back from step STEP.
 
 *STEP_UNDONE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a14++
-All that the job had changed is undone.
+The changes of job JOB were undone.
 
 *UNDO_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a15++
-The undo failed, and is tried again.
+The rollback of job JOB failed.
 
 *WARNING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a16++
-dhetcd noticed something.
+dhetcd has met a problem that does not stop the job. The following kinds explain most warnings.
+
+*EVEN_MEMBERS*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa0++
+Job JOB leaves an even number of members.
+
+*CHECK_WARNING*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa1++
+A check has found a problem that does not stop job JOB.
+
+*JOB_NOTE*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2++
+Job JOB has a consequence that you should know.
+
+*CERTIFICATE_NOTE*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa3++
+A certificate on HOST needs manual care.
+
+*HOST_LEFT_OUT*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa4++
+Job JOB could not update HOST.
+
+*STEP_RETRIED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa5++
+Step STEP failed, and is retried.
+
+*FILE_KEPT*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa6++
+A file on HOST was left unchanged.
+
+*BACKUP_INCOMPLETE*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa7++
+A backup may not be enough for a restore.
+
+*REPORT_INCOMPLETE*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa8++
+The report of job JOB is incomplete.
+
+*RECORD_FAILED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa9++
+dhetcdd could not read, write or remove one of its records.
+
+*SETTING_IGNORED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aaa++
+A setting in dhetcd.conf is ignored.
+
+*CALL_FAILED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aab++
+A request of job JOB failed on this host.
+
+*ETCD_SLOW*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aac++
+etcd on HOST is slow to start.
+
+*WORKER_FAILED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aad++
+The worker of job JOB exited with an error.
 
 *SNAPSHOT_TAKEN*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a17++
-The state of HOST was saved.
+A snapshot of HOST was taken.
 
 *HOST_RESTORED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18++
-What a step had changed of HOST's files is as before.
+The files of HOST were restored.
 
 *SCRIPT_OUTPUT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19++
-A vendor script wrote a line.
+Output of a vendor's script.
 
 *UNIT_CHANGED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1b++
-UNIT was started, stopped or changed.
+dh-etcd.service was started, stopped or changed.
 
 *HOST_CHANGED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1c++
@@ -158,76 +207,83 @@ HOST was changed.
 
 *ACCESS_DENIED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1d++
-Somebody was not allowed to do this; nothing was done.
-
-*HOST_TRUSTED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a30++
-The ssh key of HOST is trusted from now on.
-
-*HOST_DISTRUSTED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a31++
-The ssh key of HOST is no longer trusted.
-
-*HOST_KEY_CHANGED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a32++
-The ssh key of HOST is not the one that is known; it was not trusted.
-
-*JOB_SCHEDULED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a33++
-A job whose first node is NODE is requested at a date, by the timer UNIT.
-
-*JOB_UNSCHEDULED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34++
-It no longer is: unscheduled, or done.
-
-*JOB_MISSED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35++
-The timer elapsed too late: a minute after its date, or after the end of its window; or the job was refused at its date. Nothing was begun.
-
-*JOB_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36++
-Job JOB did what can neither be undone nor be finished by itself: the vendor's installer failed, a new node was lost
-after it had become a voting member, or a dead member was removed and no new one was added.
-
-*REHEARSAL_PROBLEM*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90++
-One thing for which the rehearsed addition would fail, with its fix.
-
-*REHEARSAL_UNTRIED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91++
-One thing that a rehearsal could not try.
-
-*LEFT_TO_DO*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
-One thing that a job leaves for the operator, with its command; see *dhetcd-install*(1).
-
-*INSTALLER_OUTPUT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38++
-A line of the vendor's installer; a warning where it reports an error.
+A request was denied.
 
 *JOB_RESCUED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1e++
-Job JOB was stuck, and was ended by a rescue.
+Job JOB was ended by a rescue.
 
 *RESCUE_PLAN*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1f++
-What a rescue found, would do, and would lose.
-
-*RESCUE_NEXT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a20++
-What to do with a member that was lost.
+The plan of a rescue or restore.
 
 *MEMBER_STOPPED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71++
-A member that a rescue or restore had left out has returned, and was stopped.
+A member that was left out has returned, and its etcd was stopped.
+
+*RESCUE_NEXT*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a20++
+A member that was left out must not rejoin with its old data.
+
+*REHEARSAL_PROBLEM*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90++
+The rehearsal JOB has found a problem.
+
+*REHEARSAL_UNTRIED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91++
+The rehearsal JOB could not test something.
+
+*LEFT_TO_DO*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
+Job JOB leaves something for the operator to do. See *dhetcd-install*(1).
 
 *JOB_TAKEN_OVER*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a21++
-Another host works on job JOB now.
+Another host has taken over job JOB.
 
 *TXN_FOLLOWED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a22++
-Another host ended job JOB of this one.
+Job JOB was ended by another host.
+
+*TXN_REVERT_REFUSED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a41++
+The rollback of job JOB was refused.
+
+*JOB_REVERTING*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a42++
+Job JOB is being rolled back.
+
+*HOST_TRUSTED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a30++
+The ssh host key of HOST is trusted.
+
+*HOST_DISTRUSTED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a31++
+The ssh host key of HOST is no longer trusted.
+
+*HOST_KEY_CHANGED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a32++
+The ssh host key of HOST has changed.
+
+*JOB_SCHEDULED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a33++
+The addition of etcd node NODE is scheduled.
+
+*JOB_UNSCHEDULED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34++
+The addition of etcd node NODE is no longer scheduled.
+
+*JOB_MISSED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35++
+The scheduled addition of etcd node NODE was not started.
+
+*JOB_FAILED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36++
+Job JOB has failed. It made a change that can be neither undone nor completed.
+
+*INSTALLER_OUTPUT*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38++
+Output of the Deephaven installer. A line that reports an error is a warning.
 
 # SEE ALSO
 

@@ -6,17 +6,18 @@ dhetcd-json - what dhetcd prints with --json=
 
 # DESCRIPTION
 
-With *--json=* standard output is one JSON value, where the verb did its work. What is said of a failure goes to standard error, and
-then there may be none.
+With *--json=*, a verb that succeeds prints one JSON value to standard output. Error messages go to standard error, and
+standard output may then be empty.
 
 *list*
 	An array of the jobs, each with *job*, *nodes*, *state*, *text*, *position*, *queued_usec*, *ended_usec* and *host*, the
 	address of the host whose job it is (null: this one).
 
 *show*, *add*, *remove*, *replace*, *backup*, *watch*, *rollback*, *recover* _JOB_, *rescue*, *doctor --fix*, *install*, *grow*
-	What *GetJob* of *org.dhetcd1*(5) returns; all but *show* at the end of the job. *show* adds what *GetChanges* returns as *changes*
-	(null where that is not allowed). *watch*: null where no job runs. *doctor --fix*: the
-	findings where there is nothing to fix. *recover --all*: an array of such jobs.
+	The result of *GetJob* in *org.dhetcd1*(5), at the end of the job except for *show*. The same holds for *rehearse*,
+	*restore*, *defrag* and *renew*. *show* adds the result of *GetChanges* as *changes* (null if the user may not see it).
+	*watch* prints null if no job is running. *doctor --fix* prints the findings if there is nothing to fix. *recover --all*
+	prints an array of such jobs.
 
 *cancel*, and with *--no-block* *add*, *remove*, *replace*, *backup*, *rollback*, *recover* _JOB_, *rescue*, *doctor --fix*, *install*, *grow*
 	An object with *job*.
@@ -28,7 +29,7 @@ then there may be none.
 	What *Probe* of *org.dhetcd1*(5) returns below *cluster*.
 
 *plan*, *check*
-	What *Plan* returns, also where the job would be refused.
+	The result of *Plan*, even if the job would be refused.
 
 *doctor*
 	An array of the findings; see *dhetcd-doctor*(1).
@@ -50,8 +51,8 @@ then there may be none.
 	An array of objects with *section*, *key*, *value* and *source* (null: the default).
 
 *trust* _HOST_, *trust --remove* _HOST_
-	An object with *host*, *changed* (whether it was not so before) and *keys* that are trusted now, each with *type* and
-	*fingerprint*. *trust --list*: an array of objects with *host*, *type*, *fingerprint*, *is* and *file*.
+	An object with *host*, *changed* (whether the file was changed) and the *keys* that are now trusted, each with *type* and
+	*fingerprint*. *trust --list* prints an array of objects with *host*, *type*, *fingerprint*, *is* and *file*.
 
 *cnf show*, *cnf check*, *cnf add* and *cnf remove*
 	An object with *path*, *nodes*, *host_key*, *generated* and *findings*; an array of the findings; an object with *path*, *changed*, *diff*

@@ -2,7 +2,7 @@ dhetcd-rescue(1)
 
 # NAME
 
-dhetcd-rescue - go on with one member where the quorum is lost for good
+dhetcd-rescue - continue with one member after the quorum is permanently lost
 
 # SYNOPSIS
 
@@ -10,48 +10,50 @@ dhetcd-rescue - go on with one member where the quorum is lost for good
 
 # DESCRIPTION
 
-A cluster that has lost half of its members or more takes no writes any more, and nothing can be added to it or removed from
-it. As long as a lost member can be brought back with its data, bring it back: then nothing is lost, and nothing else is
-needed. Where it cannot (two voters, one dead for good), *dhetcd rescue*, run on a member that survived, makes this member a
-cluster of its own.
+A cluster that has lost half of its members or more takes no writes, and its members cannot be changed. If a lost member can
+be brought back with its data, do that: then nothing is lost. Otherwise, as with two voters of which one is permanently
+lost, run *dhetcd rescue* on a surviving member. It makes that member a cluster of its own.
 
-Without *--yes-i-lose-quorum* it only checks, and reports: which members answer, this member's data directory, the newest
-snapshot that a job of this host saved and whether its SHA-256 is right, what it would do, what would be lost, and the
-command that does it. It changes nothing and ends with exit code 1. It refuses, with the option too, while a majority of the
-voters answers (then see *dhetcd-restore*(1)), while another job runs or waits on this host, where this host is no voting member, where this member has
-no data (without *--from-snapshot=*), and where a part of its data is outside of the data directory: by *wal-dir* in
-_config.yaml_, or by a symbolic link. With *--from-snapshot=* it is also refused where neither _/usr/bin_ nor _/usr/local/bin_ has
-an *etcdutl* or *etcdctl* of the same minor version as *etcd*, and where the backup fails in a throwaway etcd or would lock
-the root client out.
+Without *--yes-i-lose-quorum*, the command only checks and reports: which members answer, this member's data directory, this
+host's newest backup and whether its SHA-256 matches, what the rescue would do, what would be lost, and the command that
+carries it out. It changes nothing, and exits with 1.
 
-With it, the rescue is a job like others: *list*, *watch*, *show*, *cancel* and the journal know it, and killed at any point it
-is recovered. Its steps: lock this host; stop and disable *dh-etcd*; move the data directory aside to
-_DIRECTORY.dhetcd-JOB.rescue-data_, where it stays; put a copy of it in its place, or restore the backup there, as
-*dhetcd-restore*(1) does; leave this
-member alone in _initial-cluster_, and, with the member's own data, add *force-new-cluster: true* for one start; start etcd, take
-that line away again, every other byte of _config.yaml_ kept, enable *dh-etcd* where it was, and prove a read and a write. As
-soon as etcd is ready, clients may write, so it only goes forward: etcd is restarted without it, and all of it verified. Before,
-everything can be undone, and is, also where the other members turn out to have a quorum again right before that start. A power cut or a crash
-of the worker while etcd is started counts as after, as nobody knows whether it was ready by then; unless the others have a quorum again.
+A rescue is refused while a majority of the voters answers (see *dhetcd-restore*(1) instead), while another job is running
+or queued on this host, if this host is not a voting member, if this member has no data and *--from-snapshot=* is not given,
+and if part of its data is outside the data directory, by _wal-dir_ in _config.yaml_ or by a symbolic link. With
+*--from-snapshot=*, it is also refused if neither _/usr/bin_ nor _/usr/local/bin_ has an *etcdutl* or *etcdctl* of the same
+minor version as *etcd*, or if the backup fails in a throwaway etcd or would lock the root client out.
 
-The member's own data has all that it acknowledged; with more than two members, choose the survivor that is furthest ahead.
-A snapshot has what was there when its job began (or, a file, when it was taken), the passwords of etcd's users with it. What
-is restored is a new cluster, with IDs of its own: members of the old one are refused by it.
+With the option, the rescue is an ordinary job: it appears in *list*, *watch*, *show* and the journal, can be canceled, and
+is recovered after a crash. It locks this host, stops and disables *dh-etcd*, and moves the data directory to
+_DIRECTORY.dhetcd-JOB.rescue-data_, where it stays. A copy takes its place, or the backup is restored there as in
+*dhetcd-restore*(1). Only this member is left in _initial-cluster_. With the member's own data, _force-new-cluster: true_ is
+set for one start and then removed again; the rest of _config.yaml_ is unchanged. Finally *dh-etcd* is enabled if it was
+before, restarted, and tested with a read and a write.
 
-The lost members leave this host's endpoints and package. This host watches for them, and stops and disables the etcd of one that
-returns: see MEMBERS THAT DO NOT ANSWER in *dhetcd-restore*(1). Where this host cannot reach it, run there:
+The point of no return is the moment when etcd is ready, because clients may write from then on. Before it, a failure rolls
+the rescue back, and so does a quorum of the other members that has returned. A power cut or a crash while etcd is starting
+counts as after that point, unless the other members have a quorum again.
+
+The member's own data may lack the last writes before the quorum was lost, even acknowledged ones. With more than two
+members, choose the survivor that is furthest ahead. A backup has the data of the time at which it was made, including the
+passwords of etcd's users. A restored backup is a new cluster with new IDs, and refuses the members of the old one.
+
+The lost members are removed from this host's endpoints and package. This host watches for them, and stops and disables the
+etcd of one that returns; see MEMBERS THAT DO NOT ANSWER in *dhetcd-restore*(1). If this host cannot reach that member, run
+on its host:
 
 	systemctl disable --now dh-etcd.service
 
-and, where a stuck _JOB_ had locked that host,
+and, if a stuck _JOB_ had locked that host:
 
 	busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s JOB
 
-Then, here:
+Then, on the rescued host:
 
 	dhetcd add --move-data-aside NODE
 
-polkit asks for *org.dhetcd1.rescue*.
+A rescue needs the polkit action *org.dhetcd1.rescue*.
 
 # SEE ALSO
 

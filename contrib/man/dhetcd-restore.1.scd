@@ -2,7 +2,7 @@ dhetcd-restore(1)
 
 # NAME
 
-dhetcd-restore - bring the whole cluster back to a backup
+dhetcd-restore - restore the whole cluster from a backup
 
 # SYNOPSIS
 
@@ -12,18 +12,18 @@ dhetcd-restore - bring the whole cluster back to a backup
 
 # DESCRIPTION
 
-Gives every member the data of _BACKUP_, with or without a quorum. The members stay the same. Run it on a member's host. On a
-terminal it shows the plan and asks; *plan restore* only shows it. A plan may take 150 seconds; where the backup is too large for that,
-use *--yes*, since the job makes the same checks. polkit asks for *org.dhetcd1.restore*.
+Gives every member the data of _BACKUP_, with or without a quorum. The members stay the same. Run it on a member's host. On
+a terminal it shows the plan and asks for confirmation; *plan restore* only shows the plan. A plan may take 150 seconds. If
+the backup is too large for that, use *--yes*: the job makes the same checks. Needs the polkit action *org.dhetcd1.restore*.
 
 _BACKUP_ is the ID of a job of this host (*dhetcd backup --list*) or, for root only, a file outside _/tmp_: an archive of *dhetcd
 backup --export*, a snapshot of etcd, or a member's _snap/db_. The last has no checksum, and may lack the latest writes.
 
 _JOB_ is a stuck job that has locked the hosts. It ends with the restore.
 
-The result is a new cluster with a new ID. Its revision is raised above any that a client has seen, and all before counts as compacted,
-so that watches fail instead of missing changes. The plan says where the installed *etcdutl* cannot do that. *Restart Deephaven's
-processes afterwards* in either case.
+The result is a new cluster with a new ID. Its revision is raised above any that a client has seen, and all earlier
+revisions count as compacted, so that watches fail instead of missing changes. The plan says so if the installed *etcdutl*
+cannot do that. *Restart Deephaven's processes afterwards* in either case.
 
 Every member needs an *etcdutl* or *etcdctl* of etcd's minor version in _/usr/bin_ or _/usr/local/bin_, room for the backup in
 _/var/lib/dhetcd_, and room for the restored data beside the present data.
@@ -32,7 +32,8 @@ _/var/lib/dhetcd_, and room for the restored data beside the present data.
 
 *restore-probe*
 	Finds the members, restores the backup into a throwaway etcd without a network, and logs in to it with the client folders'
-	passwords. Where the backup has other passwords, the client folders will get those. Refuses if root could not log in afterwards.
+	passwords. If the backup has other passwords, the client folders will get those. Refuses the job if root could not log in
+	afterwards.
 
 *restore-lock*, *restore-unpack*
 	Locks every host. A member's host that has Deephaven's software but no configuration of etcd gets the backup's; it must have the
@@ -40,16 +41,16 @@ _/var/lib/dhetcd_, and room for the restored data beside the present data.
 
 *restore-stage*, *restore-save*
 	Restores the backup beside each member's data, while the cluster runs. With a quorum, saves the present data as this job's
-	backup: restoring that takes the restore back. What is written from then until the swap is only in the old data.
+	backup; restoring that backup undoes the restore. Writes between then and the swap exist only in the old data.
 
 *restore-block*, *restore-config*, *restore-swap*
 	Keeps *dh-etcd* from starting, also at a boot, with the drop-in _zz-dhetcd-restore.conf_. Updates passwords and lists of members.
 	Stops every member, which begins the outage, and swaps its data.
 
 *restore-decide*
-	The point of no return: records on every host that the restored data counts. A failure, a crash or *dhetcd cancel* before it gives
-	every member its old data back. After it the job only goes forward, also when another host takes it over. A minority that falls
-	silent is started when it returns.
+	The point of no return: records on every host that the restored data is final. A failure, a crash or *dhetcd cancel* before
+	this step gives every member its old data back. After it, the job is completed, even if another host takes it over. If a
+	minority of the members becomes unreachable, they are started when they return.
 
 *restore-start*, *restore-verify*, *unlock*
 	Starts the members, which ends the outage. Verifies data, members and clients, and prints what is left to do.
@@ -59,8 +60,8 @@ when it is no longer needed.
 
 # MEMBERS THAT DO NOT ANSWER
 
-They are left out of the new cluster, and of every list of endpoints. If they are a majority they may still serve clients, so the restore
-is refused without *--others-are-off*.
+Such members are left out of the new cluster, and of every list of endpoints. If they are a majority, they may still serve
+clients, so the restore is refused without *--others-are-off*.
 
 The job's host watches for them, in *dhetcd-watch-*_JOB_*.service*. When one returns, its etcd is stopped and disabled, its data is kept, its
 client folders get the new endpoints, and the notification is sent. It serves the old data for the seconds until then, and for as long as the

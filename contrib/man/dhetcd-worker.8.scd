@@ -22,34 +22,35 @@ dhetcd-worker, dhetcd.slice - does a job
 
 # DESCRIPTION
 
-*dhetcdd*(8) starts it, in transient units in _dhetcd.slice_; it is not for the command line. The log of _JOB_ is
-_/var/lib/dhetcd/jobs/JOB/log.jsonl_.
+*dhetcdd*(8) starts this program in transient units in _dhetcd.slice_. It is not meant for the command line. The log of
+_JOB_ is _/var/lib/dhetcd/jobs/JOB/log.jsonl_.
 
-A host whose connection is lost in the midst of a call is tried anew for 15 seconds, the last try to its end
-(*ConnectTimeoutSec=* of *dhetcd.conf*(5)), before the call fails: a link that is down for a moment costs no addition. Not where ssh
-is refused for good, nor while this host shuts down.
+If the connection to a host is lost during a call, the worker reconnects for 15 seconds before the call fails, and lets the
+last attempt run to its *ConnectTimeoutSec=* (*dhetcd.conf*(5)). A short network outage therefore does not roll a job back.
+The worker does not reconnect if ssh refuses the login, or while this host is shutting down.
 
 *run*
-	The main process of *dhetcd-job-*_JOB_*.service*: does the steps of an addition (*dhetcd-steps*(7)), a rescue, a repair or a run of the
-	vendor's installer (*dhetcd*(1)), one after the other, and undoes them when one fails before the point of no return. SIGTERM (*systemctl stop*) has
-	everything rolled back, or, after that point, finished. The installer's programs are units of their own,
-	*dhetcd-installer-*_JOB_*-*_PROGRAM_*.service*, which end with this one.
+	The main process of *dhetcd-job-*_JOB_*.service*. Runs the job's steps (*dhetcd-steps*(7)) in order, and rolls the job back
+	if one fails before the point of no return. SIGTERM (*systemctl stop*) rolls the job back; after that point, the job is
+	completed. The installer's programs run in their own units, *dhetcd-installer-*_JOB_*-*_PROGRAM_*.service*, which end with
+	this one.
 
 *recover*
-	That unit's *ExecStopPost=*: brings to an end, forward or back, what *run* left, whatever it died of. What has ended already
-	is left as it is.
+	That unit's *ExecStopPost=*. Completes or rolls back the job if *run* did not end it, whatever the reason. A finished job is
+	left alone.
 
 *retry*
-	Takes up what is stuck, for _SECONDS_, or (0) as long as *BudgetSec=* of *dhetcd.conf*(5) says; without the host of _ADDRESS_.
+	Retries a stuck job for _SECONDS_, or with 0 for *BudgetSec=* of *dhetcd.conf*(5). The host with _ADDRESS_ is left out.
 
 *follow*
-	Brings hosts that were unreachable when the job ended to the same end.
+	Updates hosts that were unreachable when the job ended to the job's outcome.
 
 *watch*
-	The main process of *dhetcd-watch-*_JOB_*.service*: waits for the hosts that a rescue or restore went on without, and does the same.
+	The main process of *dhetcd-watch-*_JOB_*.service*. Waits for the hosts that a rescue or restore left out, and updates them
+	in the same way.
 
 *revert*
-	Takes the nodes that were added out again: *dhetcd rollback*.
+	Undoes a finished addition, for *dhetcd rollback*.
 
 *probe*
 	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
@@ -69,12 +70,12 @@ is refused for good, nor while this host shuts down.
 	Begins each unit of the vendor's installer: executes the program with _DEVICE_ as its controlling terminal, and with its output
 	going to the FIFO that *$DHETCD_OUTPUT* names.
 
-The units of a job can be inspected like any others while they are there: *systemctl status dhetcd-job-\**, *systemctl list-units
-\--slice=dhetcd.slice*. Afterwards *journalctl DHETCD_JOB=*_JOB_ has all of it.
+While the units of a job exist, they can be inspected like any others: *systemctl status dhetcd-job-\**. Afterwards,
+*journalctl DHETCD_JOB=*_JOB_ has the job's log.
 
 # EXIT STATUS
 
-*0* succeeded; *1* refused, failed, or not begun; *2* wrong usage; *10* rolled back; *11* stuck, or not at its end.
+*0* succeeded; *1* refused, failed, or not started; *2* invalid usage; *10* rolled back; *11* stuck or unfinished.
 
 # SEE ALSO
 

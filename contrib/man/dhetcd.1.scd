@@ -10,11 +10,11 @@ dhetcd - add nodes to the etcd cluster of a Deephaven installation
 
 # EXAMPLES
 
-See what adding two nodes would do, and what would be refused; nothing is changed:
+Show what adding two nodes would do, and what would be refused, without changing anything:
 
 	dhetcd plan 10.128.1.150 10.128.1.151
 
-Try the addition with the site's own scripts, and leave the cluster alone:
+Try the addition with the site's own scripts, without changing the cluster:
 
 	dhetcd rehearse 10.128.1.150 10.128.1.151
 
@@ -22,7 +22,7 @@ Add them, and watch:
 
 	dhetcd add 10.128.1.150 10.128.1.151
 
-The same through systemd; returns when the job has ended, and fails when the job has failed:
+The same through systemd. The command returns when the job has ended, and fails if the job has failed:
 
 	systemctl start dhetcd-add@10.128.1.150 dhetcd-add@10.128.1.151
 
@@ -35,126 +35,125 @@ From a script:
 	job=$(dhetcd add --no-block 10.128.1.150 10.128.1.151)++
 dhetcd watch --quiet "$job" || dhetcd show "$job"
 
-A job in a few lines; then everything about it, each line explained:
+Show a job in a few lines; then show all its lines, each with an explanation:
 
 	journalctl -p notice DHETCD_JOB=60a00d4f++
 journalctl -x DHETCD_JOB=60a00d4f
 
 # WHEN SOMETHING FAILS
 
-The last lines of a job name the cause, the host, the state of the cluster, and the next command. *dhetcd list* has the job's
-state:
+The last lines of a job name the cause, the host, the state of the cluster, and the next command. *dhetcd list* shows the
+job's state:
 
 *refused*
-	A check failed before anything was changed. Fix what it names, and run the same command again.
+	A check failed before anything was changed. Fix the cause, and run the same command again.
 
 *rolled-back*
 	A step failed, or somebody canceled the job. Everything is as it was before. Fix the cause, and run the same command again.
 
 *failed*
-	It could be neither completed nor rolled back, and the last line says what is missing: a new node that died once it had a vote; a dead member that
-	was removed, though no new one came in its place; or what the vendor's installer has done so far.
+	The job made a change that can be neither completed nor rolled back, and its last line names it: a new node died after it
+	had become a voter; a dead member was removed and no new one was added; a check fails after the point of no return; or the
+	vendor's installer failed.
 
 *stuck*
-	The job could be neither completed nor rolled back, because a host is unreachable or the quorum is lost. *dhetcd show* _JOB_
-	names what is missing. Bring it back: the job is tried again every 5 minutes, and now with *dhetcd recover* _JOB_.
+	The job cannot be completed or rolled back at present, because a host is unreachable or the quorum is lost. *dhetcd show*
+	_JOB_ names what is missing. Bring it back. The job is retried every 5 minutes, or at once with *dhetcd recover* _JOB_.
 
-Where no job reports what is wrong:
+If no job reports the problem:
 
 *dhetcd doctor*
 	names each problem of the cluster and its hosts, and the command that fixes it; see *dhetcd-doctor*(1).
 
-Where a host never comes back:
+If a host is permanently lost:
 
 *dhetcd remove* _NODE_
-	takes a dead member out of the cluster, as long as the others have a quorum.
+	removes a dead member from the cluster, provided that the others have a quorum.
 
 *dhetcd replace* _OLD_ _NEW_
 	puts a new node in its place, also at the same address.
 
 *dhetcd recover --without=*_ADDRESS_ _JOB_
-	ends a stuck job without the host it waits for.
+	ends a stuck job without the host that it is waiting for.
 
 *dhetcd recover --takeover* _JOB_
-	ends, on another host, a job whose own host is lost.
+	ends a job whose own host is lost, from another host.
 
 *dhetcd restore* _BACKUP_
-	brings the whole cluster back to a backup; see *dhetcd-restore*(1).
+	restores the whole cluster from a backup; see *dhetcd-restore*(1).
 
 *dhetcd rescue*
-	is the last resort where the quorum is lost for good; see *dhetcd-rescue*(1).
+	is the last resort if the quorum is permanently lost; see *dhetcd-rescue*(1).
 
 # DESCRIPTION
 
-*dhetcd* asks the *dhetcdd*(8) of this host to add etcd nodes, and shows what comes of it. It does nothing itself: a job that
-was requested goes on when *dhetcd* ends, when the terminal is closed, and when *dhetcdd* is restarted.
+*dhetcd* asks the *dhetcdd*(8) of this host to run a job, such as the addition of etcd nodes, and shows the result. The job
+does not depend on the command: it continues if *dhetcd* exits, the terminal is closed, or *dhetcdd* is restarted.
 
-Either every new node is a healthy voting member and every host has the new configuration, or the member list, every host's
-configuration and the configuration package are, byte for byte, what they were before. This holds after any crash of any
-process or host, at any moment. Where it cannot be (the quorum is lost), the job ends as *stuck*: nothing more is touched,
-and the next commands are printed.
+Either every new node becomes a healthy voting member and every host has the new configuration, or the member list, every
+host's configuration and the configuration package are restored byte for byte. This also holds after a crash of any process
+or host. If neither is possible, for example because the quorum is lost, the job is *stuck*: nothing more is changed, and
+the next command is printed.
 
-Run it on a host that is in the cluster already. Only one job works at a time; others wait for their turn.
+Run *dhetcd* on a host that is already in the cluster. Only one job runs at a time; others are queued.
 
 # NAMING NODES
 
-A _NODE_ is an IPv4 or IPv6 address in any valid spelling, or a host name. The member that *remove*, *replace* or *--without=* is about may
-also be named by its name in etcd, such as "etcd-2", or by its ID, in hexadecimal or decimal.
+A _NODE_ is an IPv4 or IPv6 address in any valid spelling, or a host name. With *remove*, *replace* and *--without=*, a
+member may also be given by its name in etcd, such as "etcd-2", or by its ID in hexadecimal or decimal.
 
-A name is resolved once, on the host of *dhetcdd*, and shown with its address; jobs and schedules have only the address. A name that
-stands for several addresses, or for two members, is refused. So is an IPv4 address with leading zeros. For a name polkit asks for
-*org.dhetcd1.inspect*.
+A name is resolved once, on the host of *dhetcdd*, and shown with its address; jobs and schedules store only the address. A
+name that resolves to several addresses, or matches two members, is refused. So is an IPv4 address with leading zeros.
+Resolving a name needs the polkit action *org.dhetcd1.inspect*.
 
 # VERBS
 
 *list*
-	List the jobs of this host, oldest first. This is done without a verb, too. Jobs of other hosts that took part of this one are
-	listed first, with that host and the command to see them there; such a job is "locked" as long as it has locked this host.
-	Of a job that runs the text is what it does right now, as in *show*, *watch* and *systemctl status*: its step, or that it is being
-	rolled back, and what it waits for, since when and until when.
+	List the jobs of this host, oldest first. This is the default verb. Jobs of other hosts in which this host took part come
+	first, each with the command that shows it on its own host; such a job is "locked" while it holds this host's lock. For a
+	running job, the text is its present activity, as in *show*, *watch* and *systemctl status*: its step or its rollback, and
+	what it is waiting for.
 
 *add* _NODE_...
-	Add 1 to 16 hosts (see NAMING NODES) as one job and in this order. Shows the job as *watch* does, and
-	returns when it has ended. The first ^C on a terminal only shows how to go on, the second cancels the
-	job; SIGTERM cancels it at once. Both wait for the job's end, which a third ^C no longer does. In a shutdown
-	of this host SIGTERM cancels nothing: the next boot goes on with the job.
+	Add 1 to 16 hosts (see NAMING NODES) in one job, in the given order. Shows the job as *watch* does, and returns when it has
+	ended. On a terminal, the first ^C prints a hint, the second cancels the job and waits for it to end, and the third exits at
+	once. SIGTERM cancels the job and waits, except during a shutdown of this host: then the job continues after the next boot.
 
 *rehearse* _NODE_...
-	Try what *add* with the same options would do, as a job that changes and restarts no member; see REHEARSING in *dhetcd-steps*(7).
-	The exit code is the one that the addition is expected to have. With 0 the last line has its expected time and outage. Otherwise each
-	problem is listed with its fix, and so is what could not be tried because of the problems. polkit asks for *org.dhetcd1.add-node*.
+	Try what *add* would do with the same options, in a job that changes and restarts no member; see REHEARSING in
+	*dhetcd-steps*(7). The exit code is the one expected of the addition. On success, the last line has the expected time and
+	outage. Otherwise each problem is listed with its fix, and so is everything that the problems kept from being tried. Needs
+	*org.dhetcd1.add-node*.
 
 *cluster*
-	Show the members of the cluster and their status: ID, name, address, role ("voter" where it does not say whether it leads),
-	version, size of the database and how much of it is in use, applied raft index and how far it is behind the highest, and health: "healthy", "no answer",
-	"not started", "no leader", "lagging" (more than 1000 entries), "alarm", or "other member" (another one answers there). A
-	member that does not answer is a row that says so, and the cause is below the table. Of the client URLs that a member
-	advertises, the first one is used where that member answers. An alarm is explained, with the commands that clear it: it takes
-	no vote away. The quorum is called lost only where most voters answer at none of their URLs. Where there is no quorum, the list is
-	what one member alone knows; where nobody answers, the endpoints of the root client. On a terminal that is too narrow the
-	columns IN USE, VERSION and ADDRESS are left out. The exit code is 0 when all are healthy, else 1. polkit asks for
-	*org.dhetcd1.inspect*.
+	Show the members of the cluster: ID, name, address, role ("voter" if the leader is unknown), version, database size and the
+	part in use, applied raft index, lag behind the highest index, and health. Health is "healthy", "no answer", "not started",
+	"no leader", "lagging" (more than 1000 entries), "alarm", or "other member" (a different member answers at that address).
+	The cause of a missing answer is printed below the table, and so is each alarm with the commands that clear it; a member
+	with an alarm still votes.
+
+	Each member is queried at the first of its client URLs that answers. The quorum is reported as lost only if most voters
+	answer at none of their URLs. Without a quorum, the list comes from a single member; if no member answers, from this host's
+	files. On a narrow terminal the columns IN USE, VERSION and ADDRESS are left out. The exit code is 0 if all members are
+	healthy, otherwise 1. Needs *org.dhetcd1.inspect*.
 
 *plan* _NODE_..., *check* _NODE_..., *plan remove* _NODE_, *plan replace* _OLD_ _NEW_, *plan defrag*, *plan renew*
-	Show what *add*, *remove*, *replace*, *defrag* or *renew* with the same options would do: the members, every step with its hosts, what is restarted and why or why
-	not, the outage and the time to expect, what its rollback comes to, and what is known to go wrong with this version of etcd.
-	On a narrow terminal the hosts are cut off first.
-	"perhaps" is what only shows when the vendor's script has run. Nothing is changed on any host. The exit code is 1 where
-	the job would be refused, with the first cause of each host, and 75 where it would be because another one runs. Times
-	are estimates. polkit asks for
-	*org.dhetcd1.inspect*.
+	Show what *add*, *remove*, *replace*, *defrag* or *renew* would do with the same options: the members, every step with its
+	hosts and its rollback, the restarts and their reasons, the expected time and outage, and the known defects of this version
+	of etcd. "perhaps" marks what depends on the output of the vendor's generator. Times are estimates. Nothing is changed on
+	any host. The exit code is 1 if the job would be refused, and the first cause on each host is printed; it is 75 if the cause
+	is another running job. Needs *org.dhetcd1.inspect*.
 
 *doctor*
-	Find what is wrong with the cluster and its hosts, each with the command that fixes it; with *--fix*, a job fixes what is safe to
-	fix. See *dhetcd-doctor*(1).
+	Find problems of the cluster and its hosts, each with the command that fixes it. With *--fix*, a job fixes those that are
+	safe to fix. See *dhetcd-doctor*(1).
 
 *schedule* _NODE_... *--on=*_DATE_ [*--until=*_HH:MM_]
-	Add them at a date, as *systemd.time*(7) has it: "Sat 02:00" is next Saturday. Everything is checked now, as *plan* does, unless
-	*--no-check* is given, and again at the date. The timer, *dhetcd-add@*_NODE_*.timer* of the
-	first node, is enabled and survives a reboot. A date that is missed, because the host was down or slept, is not caught up.
-	It stays listed without a next date until *unschedule* removes it. Else the schedule is removed as soon as its job has begun; see
-	*--retry*. Without _NODE_: what is scheduled,
-	which *list* and *systemctl list-timers* show, too.
+	Add the nodes at a date in the format of *systemd.time*(7): "Sat 02:00" is next Saturday. The checks of *plan* run now,
+	unless *--no-check* is given, and again at the date. The timer, *dhetcd-add@*_NODE_*.timer* of the first node, is enabled
+	and survives a reboot. The schedule is removed when its job has started; but see *--retry*. If the host is down or suspended
+	at the date, the addition is skipped, and the schedule stays listed until *unschedule* removes it. Without _NODE_, list the
+	schedules, which *list* and *systemctl list-timers* also show.
 
 	It says when these nodes were last rehearsed on this host, or that they were not; see *--rehearse*.
 
@@ -165,128 +164,127 @@ stands for several addresses, or for two members, is refused. So is an IPv4 addr
 	Remove the schedule that names this node, for all of its nodes.
 
 *show* _JOB_
-	Show one job: its state, the cause of its end, who requested it, its options, the cluster's ID, the members before and after it, its
-	steps, how long each took, also to undo, the hosts whose files it changed, and the snapshot of etcd's data.
-	Of a job that has succeeded also the files that it has changed on each host, with the difference of _config.yaml_, of the clients'
-	_endpoints_ and of _dh-etcd.service_. Of passwords, keys and certificates it is only said that they were changed. All of this about
-	files needs *org.dhetcd1.inspect*; others see the rest.
+	Show one job: its state, why it ended, who requested it, its options, the cluster's ID, the members before and after, each
+	step with its duration and the hosts that it changed, and the backup. For a job that succeeded, also the changed files of
+	each host, with a diff of _config.yaml_, the clients' _endpoints_ and _dh-etcd.service_. The content of passwords, keys and
+	certificates is never shown. The list of files needs *org.dhetcd1.inspect*; other users see the rest.
 
 *remove* _NODE_
-	Remove a member, named by its address, from the cluster: a voter or a learner, alive or dead. It hands over what it leads, leaves the
-	member list, and on the others _initial-cluster_ and the clients' endpoints no longer name it. On its own host, where that answers, etcd is
-	stopped and disabled, and its data moved aside. Refused, with nothing changed, where the others would not be a healthy quorum without it.
-	What is removed does not come back: there is no rollback, but it can be added again as a new member. Run it on another member; asks on a
-	terminal, see *--yes*. polkit asks for *org.dhetcd1.remove-node*.
+	Remove a member from the cluster: a voter or a learner, alive or dead. A leader first transfers its leadership. The member
+	is removed from the member list, and from _initial-cluster_ and the clients' endpoints on the other hosts. If its own host
+	answers, its etcd is stopped and disabled, and its data is moved aside. The job is refused if the remaining members would
+	not be a healthy quorum. A removal cannot be rolled back, but the host can be added again as a new member. Run the command
+	on another member. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.remove-node*.
 
 *replace* _OLD_ _NEW_
-	Put a new node in the place of a member, alive or dead, as one job with the options of *add*. A member that is alive leaves once the new node
-	votes, so that the cluster never has fewer members than before. One that is dead leaves first, as etcd refuses additions beside it: should the new node then fail,
-	the job ends as *failed*, and the cluster lacks the dead member alone. _NEW_ may be the address of _OLD_, where that host was installed
-	anew. There is no rollback. Asks on a terminal, see *--yes*. polkit asks for *org.dhetcd1.replace-node*.
+	Replace a member, alive or dead, with a new node, in one job that takes the options of *add*. A living member is removed
+	once the new node votes, so the cluster never has fewer members than before. A dead member is removed first, because etcd
+	refuses additions while it is listed; if the new node then fails, the job has *failed*, and only the dead member is gone.
+	_NEW_ may be the address of _OLD_ if that host was reinstalled. A finished replacement cannot be rolled back. Asks for
+	confirmation; see *--yes*. Needs *org.dhetcd1.replace-node*.
 
 *defrag*
-	Give the unused space of the members' databases back, after a backup: one member at a time and while it is stopped, the leader last and
-	after it has handed over. A member that would gain less than a tenth of its database or 16 MiB is left alone, and so is a dead one.
-	Refused where the quorum cannot spare a member because another is dead, or a disk has no room for two copies of the database. With one or two
-	members the cluster takes no writes meanwhile, and the plan says so. The alarm NOSPACE is cleared once no database is at its quota; if one
-	still is, the job has *failed*. Asks on a terminal, see *--yes*. polkit asks for *org.dhetcd1.defrag*. See *dhetcd-steps*(7).
+	Make a backup, then free the unused space in the members' databases. One member at a time is stopped for this; the leader
+	comes last, after it has transferred its leadership. A dead member is skipped, and so is one that would gain less than a
+	tenth of its database or 16 MiB. The job is refused if the quorum cannot spare a member because another is dead, or if a
+	disk has no space for two copies of the database. With one or two members, the cluster takes no writes during the job, and
+	the plan says so. The alarm NOSPACE is cleared once no database is at its quota; if one still is, the job has *failed*. Asks
+	for confirmation; see *--yes*. Needs *org.dhetcd1.defrag*. See *dhetcd-steps*(7).
 
 *renew*
-	Give all members, and the clients on their hosts, new certificates from the vendor's generator. First everybody trusts the old and the
-	new ones; then one member after the other changes, and every client is tried. If _cluster.cnf_ has hosts outside the job whose clients must
-	learn a new CA, the job ends after the first phase, with exit code 0, and says what to run; see *--continue*. If a certificate has
-	expired, all members are restarted together, and the plan announces that outage. Refused where a member is dead, or its certificate has
-	another issuer than the generator's. There is no rollback afterwards. Asks on a terminal, see *--yes*. polkit asks for
-	*org.dhetcd1.renew*. See *dhetcd-steps*(7).
+	Give all members, and the clients on their hosts, new certificates from the vendor's generator. First, members and clients
+	trust both the old and the new certificates. Then one member at a time gets its new ones, and every client is tested. If
+	_cluster.cnf_ has hosts outside the job whose clients must learn a new CA, the job ends after the first phase with exit code
+	0, and prints what to run; see *--continue*. If a certificate has expired, all members are restarted together, and the plan
+	announces that outage. The job is refused if a member is dead, or if its certificate was not issued by the generator. A
+	finished renewal cannot be rolled back. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.renew*. See
+	*dhetcd-steps*(7).
 
 *backup*
-	Save a snapshot of etcd's data on this host, with its configuration, client folders, package and _cluster.cnf_, as a job: any host with a member will do, and the cluster needs a leader, no more, which need
-	not answer this host. No host is
-	changed or locked. The snapshot's SHA-256 is verified. The newest 7 are kept (*KeepBackups=* in *dhetcd.conf*(5)), however old they are,
-	and however many other jobs there were. Refused where _/var/lib/dhetcd_, or *Directory=*, has too little room. polkit asks for *org.dhetcd1.backup*.
+	Save etcd's data on this host, with its configuration, client folders, package and _cluster.cnf_. Any member's host will do.
+	The cluster needs a leader, though this host need not reach it. No host is changed or locked. The backup's SHA-256 is
+	verified. The newest 7 backups are kept, regardless of their age (*KeepBackups=* in *dhetcd.conf*(5)). The job is refused if
+	_/var/lib/dhetcd_, or *Directory=*, has too little space. Needs *org.dhetcd1.backup*.
 
-	For one every night: *systemctl enable --now dhetcd-backup.timer*, on one member's host. It runs *dhetcd-backup.service*; the time is set with
-	*systemctl edit dhetcd-backup.timer*.
+	For a nightly backup, run *systemctl enable --now dhetcd-backup.timer* on one member's host. The timer starts
+	*dhetcd-backup.service*; *systemctl edit dhetcd-backup.timer* changes its time.
 
 *backup --list*
-	List the snapshots of etcd's data that jobs of this host have saved, those of *add* and *remove*, too, oldest first: when, by which job, size,
-	path, and the revision that it has at least. *dhetcd restore* _JOB_ restores one.
+	List the backups of this host, including those made by jobs such as *add* and *remove*, oldest first: time, job, size, path,
+	and the revision that each has at least. *dhetcd restore* _JOB_ restores one.
 
 *backup --export=*_FILE_ [_JOB_]
-	Make a backup, or take that of _JOB_, and write it as one tar archive, which is all that *dhetcd restore* needs; _-_ is standard output. It has
-	keys and passwords and is not encrypted, so only root may export.
+	Make a backup, or take that of _JOB_, and write it as one tar archive, which is all that *dhetcd restore* needs. _-_ is
+	standard output. The archive contains keys and passwords and is not encrypted, so only root may export.
 
 *backup --verify* [_BACKUP_]
-	Restore the newest backup, a job's or a file into a throwaway etcd without a network, and log in to it with the passwords that belong to it.
-	The cluster is not touched. A backup that fails no longer counts as a good one for *doctor* and the metrics.
+	Restore a job's backup or a file, by default the newest backup, into a throwaway etcd without a network, and log in with the
+	backup's passwords. The cluster is not touched. A backup that fails no longer counts as good for *doctor* and the metrics.
 
 *restore* _BACKUP_ [_JOB_]
 	Give every member the data of a backup: see *dhetcd-restore*(1). *plan restore* shows what it would do.
 
 *watch* [_JOB_]
-	Follow a job from its beginning until it has ended. Without: the job that runs. ^C stops watching, not the job, as with
-	*rollback* and *recover*.
-	On a terminal it is a picture: each step with its time, the hosts it works on, and what it does right now; a bar for the
-	snapshot and for the learner's raft index, with rate and time left; warnings and errors as lines above it. Elsewhere, and
-	where TERM is "dumb", plain lines. What is shown is the journal, and of it only what root or units of dhetcd wrote, so it takes no other right than to read it, as members of the
-	group _systemd-journal_ may. The exit code is the job's.
+	Follow a job from its start to its end; by default the running job. ^C stops watching, but not the job; the same holds for
+	*rollback* and *recover*. On a terminal, each step is shown with its time, its hosts and its present activity, with progress
+	bars for the backup and the learner, and with warnings and errors above. Otherwise, and if TERM is "dumb", plain lines are
+	printed. The output comes from the journal, and includes only lines written by root or by units of dhetcd. The only right
+	needed is to read the journal, which the group _systemd-journal_ has. The exit code is the job's.
 
 *report* _JOB_
-	Write all that is known of a job to standard output, as one HTML page that needs no other file and runs no script: the
-	result, a timeline of its steps, of what was done on each host, of restarts, of when the cluster took no writes (a voter restarted that the
-	quorum needed), of the fault tolerance and of how far the learner was behind, every
-	step with its hosts and hashes, what *show* has of files, and the lines of the journal. *--json=* gives the same as data. Who may not read the
-	journal gets the job's record alone. Redirect it: *dhetcd report* _JOB_ > _FILE_.html
+	Write a report of a job to standard output, as one self-contained HTML page without scripts: *dhetcd report* _JOB_ >
+	_FILE_.html. It has the result; a timeline of the steps, the hosts' activity, the restarts, the outages, the fault tolerance
+	and the learner's lag; every step with its hosts and hashes; the changed files; and the job's journal. *--json=* gives the
+	same as data. A user who cannot read the journal gets only the job's record.
 
 *cancel* _JOB_
-	Cancel a job. One that waits is dropped; one that runs is rolled back, with all of its nodes, unless the last of them has been promoted to a
-	voting member already: from then on it only goes forward.
-	The vendor's installer is ended, and what it has done so far stays.
+	Cancel a job. A queued job is dropped. A running job is rolled back with all of its nodes, unless the last node has already
+	been promoted: then it is completed. The vendor's installer is stopped, and its changes so far stay.
 
 *rollback* _JOB_
-	Take the nodes of a job that has ended out of the cluster again, newest first: each leaves the member list while it is
-	alive, its etcd is stopped and its data moved aside, and every host gets the files back that it had before the job.
-	Refused, with nothing changed, when the job is stuck (*recover* it first), when a host was changed since (roll back later jobs first, or see
-	*--force*), is unreachable, or when the cluster is not healthy. A host that becomes unreachable while this is checked stays locked by the job: it
-	is waited for, and the job is stuck until it is back and released. Asks on a terminal, see *--yes*.
+	Undo a finished addition. Its nodes leave the member list, newest first and while they are alive. Their etcd is stopped,
+	their data is moved aside, and every host gets back the files that it had before the job. The rollback is refused if the job
+	is stuck (*recover* it first), if a host has changed since (roll back later jobs first, or see *--force*), if a host is
+	unreachable, or if the cluster is not healthy. A host that becomes unreachable during these checks stays locked, and the job
+	is stuck until that host is back. Asks for confirmation; see *--yes*.
 
 *recover* _JOB_
-	Bring a job that is stuck to an end, forward or back, from its log, now instead of within 5 minutes. First fix what
-	*dhetcd show* names.
+	Complete or roll back a stuck job now, instead of within 5 minutes. First fix the cause that *dhetcd show* names.
 
 *recover --without=*_ADDRESS_ _JOB_
-	End a stuck job without a host that never comes back. A new node needs no such order: after *BudgetSec=* of *dhetcd.conf*(5) its job goes on without it.
-	Refused where the host answers. Should it return after all, *dhetcd-recover.timer* brings it to the end that the job had: what the job changed there is undone
-	or finished, and a member that was removed meanwhile is stopped. A host that was installed anew is left as it is.
+	End a stuck job without a host that is permanently lost. This is not needed for a new node: its job continues without it
+	after *BudgetSec=* of *dhetcd.conf*(5). Refused if the host answers. If the host returns later, *dhetcd-recover.timer*
+	updates it to the job's outcome: the job's changes there are undone or completed, and a member that was removed in the
+	meantime is stopped. A reinstalled host is left alone.
 
 *recover --takeover* _JOB_
-	End a job whose own host never comes back. Run it on another host of the job that has etcd's root client, a member. It is ended
-	as the member list says: forward where all new nodes vote already, else back, with all of them; a *doctor --fix* is undone.
-	Refused while the job's host, or its etcd, answers: recover the job there. When that host comes back
-	after all, it follows: its own files go to the same side. Where the members that are left have no quorum, the job is stuck;
-	bring one of them back and run *dhetcd recover* _JOB_ here.
+	End a job whose own host is permanently lost. Run the command on another member that took part in the job and has etcd's
+	root client. The member list decides: if all new nodes vote, the job is completed; otherwise it is rolled back with all of
+	its nodes. A *doctor --fix* is rolled back. The takeover is refused while the job's host or its etcd answers; recover the
+	job there instead. If that host returns later, its files are updated to the same outcome. If the remaining members have no
+	quorum, the job is stuck: bring a member back, and run *dhetcd recover* _JOB_ on this host.
 
 *recover --all*
-	Try all stuck jobs again for a short while, and wait until every job that a crash left open has ended; *dhetcdd* recovers
-	these by itself. Run at boot, and every 5 minutes while a job is open, by *dhetcd-recover.service*. The exit
-	code is 11 when a job is stuck still.
+	Retry all stuck jobs for a short time, and wait until *dhetcdd* has recovered every job that a crash left unfinished.
+	*dhetcd-recover.service* runs this at boot, and every 5 minutes while a job is unfinished. The exit code is 11 if a job is
+	still stuck.
 
 *rescue* [_JOB_]
-	The last resort where the quorum is lost for good: see *dhetcd-rescue*(1). _JOB_: the stuck job that has locked this host and ends with the
-	rescue.
+	The last resort if the quorum is permanently lost; see *dhetcd-rescue*(1). _JOB_ is a stuck job that has locked this host,
+	and that the rescue ends.
 
 *config*
-	Show every setting of *dhetcd.conf*(5) with its value on this host, and the file and line it is from. Unknown settings
-	are named; where a value means nothing, it is said and the exit code is 1.
+	Show every setting of *dhetcd.conf*(5) with its value on this host, and the file and line that set it. Unknown settings are
+	listed. An invalid value is reported, with exit code 1.
 
 *trust* _HOST_
-	Fetch the ssh host keys of _HOST_ (an address), show their fingerprints, ask, and pin them in _/etc/dhetcd/known_hosts_
-	(*KnownHostsFile=* in *dhetcd.conf*(5)). Where nobody can be asked, *--fingerprint=* or *--yes* must say so. A host that
-	is known already, there or in _/etc/ssh/ssh_known_hosts_, is only compared: another key than the known one is refused,
-	whatever the options. Must be run as root.
+	Fetch the ssh host keys of _HOST_, show their fingerprints, ask for confirmation, and store them in
+	_/etc/dhetcd/known_hosts_ (*KnownHostsFile=* in *dhetcd.conf*(5)). Without a terminal, *--fingerprint=* or *--yes* is
+	required. For a host that is already known there or in _/etc/ssh/ssh_known_hosts_, the keys are only compared: a changed key
+	is refused, whatever the options. Must be run as root.
 
 *trust --list*; *trust --remove* _HOST_
-	List the keys of both files; forget the pinned keys of _HOST_.
+	List the keys of both files; remove the stored keys of _HOST_.
 
 *cnf show*, *cnf check*, *cnf add* [_HOST_...], *cnf remove* _HOST_...
 	Show, check and edit the installer's _cluster.cnf_. See *dhetcd-install*(1).
@@ -298,27 +296,28 @@ stands for several addresses, or for two members, is refused. So is an IPv4 addr
 	The vendor's page from its first step to its last, as one job: _cluster.cnf_, installer, addition, installer. See *dhetcd-install*(1).
 
 *complete --* _WORD_...
-	For the completion of shells: print what the last of these words can become. Starts nothing, and takes two seconds at most.
+	For shell completion: print the possible completions of the last word. Starts no job, and takes at most two seconds.
 
 # OPTIONS
 
-An option is refused (exit code 2) by a verb that does not take it.
+A verb refuses an option that it does not take, with exit code 2.
 
 *--no-wait*
-	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: refuse when another job runs or waits (exit code 75) instead of waiting for it.
-	What is scheduled is refused at its date. *grow*, *replace* and *remove* are always refused then.
-	A job that was begun on another host and has locked this one, or one that is to be changed, is waited for as well; with this option the new
-	one is refused (exit code 1). Where the cluster has changed meanwhile, it is examined again before anything is done.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: if another job is running or queued, refuse (exit
+	code 75) instead of waiting. A scheduled job is refused at its date. *grow*, *replace* and *remove* never wait for a job of
+	this host. A job also waits for a job of another host that has locked one of its hosts, and then examines the cluster again;
+	with this option it is refused instead (exit code 1).
 
 *--no-block*
-	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *doctor --fix*, *defrag*, *renew*, *install* and *grow*: print the job's id and do not wait for its end. With *rollback* and *recover*: do not wait.
+	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *doctor --fix*, *defrag*, *renew*, *install* and
+	*grow*: print the job's ID, and do not wait for it to end. With *rollback* and *recover*: do not wait.
 
 *--restart=*_needed_|_always_
 	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: restart running members only where they have to trust a new CA, or all of them, as the vendor's page does.
 
 *--move-data-aside*
-	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: when the new node has a data directory that is in use, move it aside instead of refusing. It is never
-	deleted.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: if the new node already has etcd data, move it
+	aside instead of refusing. It is never deleted.
 
 *--require-odd*
 	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: refuse when the cluster would end with an even number of members. Otherwise that is a warning.
@@ -327,35 +326,35 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *schedule*: when, a calendar event of *systemd.time*(7). *systemd-analyze calendar* shows what one means.
 
 *--until=*_HH:MM_[_:SS_]
-	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: the end of the window, the first time this host's clocks show it. No step is begun that,
-	with all that follow it up to the promotion, would not end in it: *plan* shows what each is thought to take, and once
-	the backup has shown how fast the data can be read, that counts. What is not promoted at its end is rolled back.
-	Waiting for another job ends with it, too. After the promotion there is no end. With *grow* the installer, before and after it, takes its own
-	time, and where it leaves nothing of the window no node is added.
-	Of several nodes all have to fit.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: the end of the maintenance window, which is the
+	next time that this host's clock shows this time. A step is not started unless it and all steps up to the last promotion are
+	expected to fit. *plan* shows the estimates; once the backup has measured the read rate, that rate is used. If not all nodes
+	are promoted at the end of the window, the job is rolled back. Waiting for another job also ends then. Steps after the last
+	promotion have no deadline. With *grow*, the installer's runs are not limited, and no node is added if the first run uses up
+	the window.
 
 *--retry*
-	With *schedule*: where the job did not succeed, try again at the next date, like the Saturday after. The next three dates are shown.
-	It needs systemd 244 or newer.
+	With *schedule*: if the job does not succeed, try again at the next date, such as the following Saturday. The next three
+	dates are shown. Needs systemd 244 or newer.
 
 *--rehearse*
 	With *schedule*: rehearse the addition now, and set the timer only if that succeeds. Otherwise the exit code is the rehearsal's.
 
 *--no-check*
-	With *schedule*: do not check everything now.
+	With *schedule*: skip the checks now. They still run at the date.
 
 *--force*
-	With *rollback*: also when files were changed since. These files stay as they are.
-	With *defrag*: also members that would gain little. With *renew*: also certificates of another issuer than the generator's; their CA
-	stays trusted. With *plan* and *check*: as with these two.
+	With *rollback*: proceed even if files have changed since the job; those files keep their changes. With *defrag*: include
+	members that would gain little. With *renew*: also replace certificates that the generator did not issue; their CA stays
+	trusted. With *plan* and *check*: as with *defrag* and *renew*.
 
 *--compact*
 	With *defrag*, *plan* and *check*: discard the history of all keys first, and defragment every member. That cannot be undone: a client that
 	watches or reads from an older revision gets an error.
 
 *--first-phase*
-	With *renew*, *plan* and *check*: end once members and clients trust the new certificates, also where no host is outside the job. That
-	leaves time to restart processes that have read the old files. Refused once a certificate has expired.
+	With *renew*, *plan* and *check*: stop once members and clients trust the new certificates, even if no host is outside the
+	job. That leaves time to restart processes that have read the old files. Refused if a certificate has expired.
 
 *--continue*
 	With *renew*, *plan* and *check*: do the second phase, with the certificates of the first and on the same host. All clients must
@@ -365,15 +364,15 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *recover*: see above.
 
 *--yes-i-lose-quorum*
-	With *rescue*: do it. Without, only the plan is shown.
+	With *rescue*: carry out the rescue. Without this option, only the plan is shown.
 
 *--from-snapshot=*_JOB_|_FILE_
-	With *rescue*: do not go on with this member's own data, but restore the *etcd.snapshot* that a job of this host saved, or
-	a file that *restore* would take. It is tried in a throwaway etcd first; a file must stay the same until it is restored. It must be where
-	*dhetcdd* can see it: not in _/tmp_.
+	With *rescue*: instead of using this member's own data, restore the backup of a job of this host, or a file that *restore*
+	would accept. The backup is first verified in a throwaway etcd. A file must not change until it is restored, and must not be
+	in _/tmp_, which *dhetcdd* cannot see.
 
 *--others-are-off*
-	With *restore*, and its *plan* or *check*: go on though most members do not answer. Their hosts must be off.
+	With *restore*, and its *plan* or *check*: proceed although most members do not answer. Their hosts must be off.
 
 *--export=*_FILE_, *--verify*
 	With *backup*: see above.
@@ -382,7 +381,8 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *trust*: accept the key with this fingerprint, as *ssh-keygen -l* prints it, and no other, without asking.
 
 *--yes*
-	With *trust*: accept what the host offers without asking. Only where nobody can be between you and the host. With *remove*, *replace*, *defrag*, *renew*, *restore* and *rollback*: do not ask.
+	With *remove*, *replace*, *defrag*, *renew*, *restore* and *rollback*: do not ask for confirmation. With *trust*: accept the
+	keys that the host offers; use this only if nobody can intercept the connection.
 
 *--list*
 	With *trust* and *backup*: see above.
@@ -394,7 +394,7 @@ An option is refused (exit code 2) by a verb that does not take it.
 	With *cnf*: this file, or _cluster.cnf_ in the folder of the installer. With *install* and *grow*: that folder.
 
 *--expect=*_etcd-setup-check_
-	With *install*: see above.
+	With *install*: count the installer's expected failure as a success; see *dhetcd-install*(1).
 
 *--role=*_ROLE_[=_false_]
 	With *cnf add*: a role of the nodes that are added, besides ETCD: _--role=QUERY_ writes _DH_NODE_n_ROLE_QUERY=true_. Several
@@ -419,56 +419,56 @@ An option is refused (exit code 2) by a verb that does not take it.
 	Print no lines while a job runs, nor its end; the exit code reports the result.
 
 *-H*, *--host=*[_USER_@]_HOST_
-	Ask the *dhetcdd* of another host, as *systemctl -H* does: with *ssh*(1), this user's keys and settings, and its
-	*systemd-stdio-bridge*(1). Keys that were pinned by *dhetcd trust* count, too; without a terminal nothing is asked. There
-	_USER_'s rights hold. Of a job only its state is followed, since the journal is over there; *report*, *rescue*, *config*, *trust*,
-	*cnf*, *install*, *grow* and *schedule --on=* must be run there.
+	Connect to the *dhetcdd* of another host, as *systemctl -H* does: through *ssh*(1) with this user's keys and settings, and
+	that host's *systemd-stdio-bridge*(1). Keys stored by *dhetcd trust* are accepted too. Without a terminal, ssh asks nothing.
+	The rights are those of _USER_ on that host. Only a job's state is followed, because its journal is remote. *report*,
+	*rescue*, *config*, *trust*, *cnf*, *install*, *grow* and *schedule --on=* must be run on that host.
 
 *--no-pager*
-	Do not pipe output into a pager. Otherwise *list*, *show*, *plan*, *cluster*, *doctor*, *config* and the lists of *schedule* and *backup*
-	do, on a terminal; see ENVIRONMENT.
+	Do not pipe output into a pager. On a terminal, *list*, *show*, *plan*, *cluster*, *doctor*, *config* and the lists of
+	*schedule* and *backup* use one by default; see ENVIRONMENT.
 
 *--no-legend*
-	No headings and hints; what was found is always shown.
+	Do not print headings and hints. Findings are always shown.
 
 *--no-ask-password*
-	Do not ask for passwords; fail where one is needed.
+	Do not ask for passwords; fail if one is needed.
 
 *-h*, *--help*; *--version*
 	Show a short help, or the version.
 
-*--unit* and *--scheduled* are for *dhetcd-add@.service*(8), *dhetcd-scheduled@.service*, *dhetcd-backup.service* and *dhetcd-recover.service*: the present step goes to *systemctl status*, only the
-outcome is printed.
+*--unit* and *--scheduled* are for *dhetcd-add@.service*(8), *dhetcd-scheduled@.service*, *dhetcd-backup.service* and
+*dhetcd-recover.service*: the present step is sent to *systemctl status*, and only the outcome is printed.
 
 *--policy=*_all_|_keep_
-	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: deprecated, as is the verb "settle" for *recover*; both are of dhetcd
-	0.1.0. With _keep_, *add* runs one job for each node. See _/usr/share/doc/dhetcd/upgrading.md_.
+	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: deprecated, like the verb "settle" for *recover*;
+	both are from dhetcd 0.1.0. With _keep_, *add* runs one job for each node. See _/usr/share/doc/dhetcd/upgrading.md_.
 
 # EXIT STATUS
 
 *0*
-	Done: every node is a voting member; with *rollback* and *remove*: none of the job's nodes is one any more.
+	The job succeeded. After *add*, every node is a voting member; after *rollback* and *remove*, none of the job's nodes is.
 
 *1*
-	Refused by a check, or canceled before anything was changed: nothing was changed. Or failed: what was done stays, see WHEN SOMETHING FAILS.
+	The job was refused by a check, or canceled before any change. Or it failed, and its changes stay; see WHEN SOMETHING FAILS.
 
 *2*
-	Wrong usage.
+	Invalid usage.
 
 *3*
-	*doctor* has found something that is wrong.
+	*doctor* has found a problem.
 
 *10*
-	Rolled back: everything is as it was before. (Not with *rollback*, where this is what was asked for.)
+	The job was rolled back, and everything is as it was before. A successful *rollback* exits with 0.
 
 *11*
 	Stuck, or stuck and then ended by a rescue or restore: see *dhetcd show*, then *dhetcd recover*.
 
 *75*
-	Busy: another job runs or waits and *--no-wait* was given, or the queue (64 jobs) is full.
+	Busy: another job is running or queued and *--no-wait* was given, or the queue (64 jobs) is full.
 
 *130*, *143*
-	Left before the end of the job, for ^C or SIGTERM: it goes on.
+	The command was interrupted by ^C or SIGTERM before the job ended. The job continues.
 
 # LIMITS
 
@@ -482,24 +482,24 @@ A file or request beyond one of these limits is refused.
 - A password: 4 KiB.
 - A job's log: 16 MiB. Each of its other records: 8 MiB.
 
-A snapshot of a host's configuration holds at most 20000 entries, 1 GiB and 32 levels of directories. What lies beyond is left
-out of it.
+A snapshot of a host's configuration holds at most 20000 entries, 1 GiB and 32 levels of directories. Anything beyond that
+is left out.
 
 # ENVIRONMENT
 
 *NO_COLOR*
-	No colours when it is set and not empty. There are none where standard output is no terminal, either.
+	If set and not empty, disables colors. Colors are also off if standard output is not a terminal.
 
 *SYSTEMD_PAGER*, *PAGER*
-	The pager and its arguments, the first before the second; "less" without both, "more" where that is missing. Empty or
-	"cat": none, as with *--no-pager*. Nothing in them is run by a shell.
+	The pager and its arguments; the first variable takes precedence. The default is "less", or "more" if that is missing. An
+	empty value or "cat" disables the pager, like *--no-pager*. The value is not run by a shell.
 
 *SYSTEMD_LESS*, *SYSTEMD_LESSCHARSET*
-	What *LESS* ("FRSXMK") and *LESSCHARSET* ("utf-8") are set to for the pager.
+	The values of *LESS* ("FRSXMK") and *LESSCHARSET* ("utf-8") for the pager.
 
 *SYSTEMD_PAGERSECURE*
-	True: only *less* is used, in its restricted mode. So it is without the variable, too, where *dhetcd* runs with more rights than
-	its caller, as under *sudo*(8).
+	If true, only *less* is used, in its restricted mode. That is also the default if *dhetcd* has more rights than its caller,
+	as under *sudo*(8).
 
 *SYSTEMD_SSH*
 	The program that is run as ssh.

@@ -12,28 +12,29 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 
 # DESCRIPTION
 
-The file is read first, then the drop-ins (at most 256) in the order of their names; a later setting replaces an earlier one,
-and an empty value of a name or path resets it to its default. Sections and settings may be written in capitals or not. Lines
-that begin with _#_ or _;_ are comments, and so is the rest of a line where a space or tab precedes one of the two.
-A line has at most 198 characters and does not begin with a space.
+The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an
+earlier one, and an empty value resets a name or path to its default. Names of sections and settings are not case-sensitive.
+Lines that begin with _#_ or _;_ are comments, and so is the rest of a line after a space or tab that is followed by one of
+the two. A line has at most 198 characters, and must not begin with a space.
 
-It is read when a job is requested, on the host where it is requested; what it was requested with stays with it. A value that
-means nothing refuses the job, with file and line. Unknown settings do nothing, and are named by *dhetcd config*, which
-shows what the files come to, and in the journal of the job.
+The configuration is read when a job is requested, on the host where it is requested, and the job keeps the options that it
+started with. An invalid value refuses the job, with the file and line. Unknown settings are ignored, and reported by
+*dhetcd config* and in the job's journal. *dhetcd config* also shows the effective values.
 
 # [SSH]
 
-How the other hosts are reached. Nothing is ever asked on a terminal, and unknown host keys are refused. Root's own ssh
-configuration counts too, for what it takes to reach a host (_ProxyJump_, _HostName_, keys); user and port are those below. What
-the login shell there prints before the connection is made does no harm.
+These settings say how the other hosts are reached. ssh never asks on a terminal, and unknown host keys are refused. Root's
+own ssh configuration also applies (_ProxyJump_, _HostName_, keys), except for the user and the port. Output of the remote
+login shell before the connection is established is ignored.
 
 *User=*
-	The user on the other hosts. Default: root. *dhetcd-ssh* is made for this; see *dhetcdd*(8). Any other must be in the group
-	*dhetcd-ssh* there.
+	The user on the other hosts. The account *dhetcd-ssh* exists for this purpose; see *dhetcdd*(8). Any other account except
+	root must be in the group *dhetcd-ssh* on those hosts. Default: root.
 
 *IdentityFile=*
-	The private key. Default: _/etc/dhetcd/ssh/id_ed25519_ when it is there, else _id_ecdsa_ or _id_rsa_ in that folder, else
-	ssh's own. Where any host is in FIPS mode, Ed25519 does not work: keep one of the other two alone there.
+	The private key. The default is the first that exists of _/etc/dhetcd/ssh/id_ed25519_, and _id_ecdsa_ and _id_rsa_ in the
+	same folder; otherwise ssh's own default. Ed25519 does not work if any host is in FIPS mode: then keep only one of the other
+	two in that folder.
 
 *KnownHostsFile=*
 	The host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.
@@ -47,32 +48,33 @@ the login shell there prints before the connection is made does no harm.
 # [ETCD]
 
 *CAFile=*, *CertFile=*, *KeyFile=*
-	CAs of the members' client port, and the certificate and key to log in with. Without *CAFile=*, dhetcd trusts what the members have
-	in their own files, and asks their hosts for it. Set it where ssh does not reach them, or to give new nodes' clients a CA that no member
-	has in its files; see TRUST in *dhetcd-steps*(7). By default the other two are found in the root client's folder by their content.
+	The CAs of the members' client port, and the certificate and key to log in with. Without *CAFile=*, dhetcd trusts the
+	certificates in the members' own files, and fetches them from their hosts. Set it if ssh does not reach those hosts, or to
+	give the clients of new nodes a CA that no member has in its files; see TRUST in *dhetcd-steps*(7). By default, the
+	certificate and key are found in the root client's folder by their content.
 
 *DataDirectory=*
-	Where etcd's data may be besides _/var/lib/etcd_: what *data-dir* in config.yaml names is moved and owned below these
-	two only, since that file belongs to the user etcd. dhetcdd needs _ReadWritePaths=_ of the same in a drop-in, too. A
-	symbolic link of root below _/var/lib/etcd_ is as good. Read on the host concerned. Default: nowhere else.
+	A directory that may hold etcd's data, besides _/var/lib/etcd_. config.yaml belongs to the user etcd, so dhetcd moves or
+	changes the owner of a *data-dir* only below these two. dhetcdd also needs the directory in _ReadWritePaths=_, in a drop-in.
+	A symbolic link below _/var/lib/etcd_ that is owned by root works as well. Read on the host concerned. Default: none.
 
 # [JOB]
 
 *Restart=*
-	_needed_: running members are restarted only where they have to trust a new CA. _always_: as the vendor's page does.
-	Default: needed.
+	_needed_: running members are restarted only if they have to trust a new CA. _always_: all are restarted, as on the vendor's
+	page. Default: needed.
 
 *SyncMargin=*
 	How many log entries a new node may be behind the leader to be promoted; 0 to 1000000000. Default: 1000.
 
 *SyncTimeoutSec=*
-	How long a new node may take to receive its data and to catch up, and the snapshot of etcd's data to be read. Default: 1800.
+	How long a new node may take to receive its data and catch up, and how long a backup may take. Default: 1800.
 
 *StepTimeoutSec=*
 	How long any other step may take on a host, and a starting node may receive no data. Default: 120.
 
 *WaitTimeoutSec=*
-	How long a job may wait for its turn. Default: 86400.
+	How long a job may wait in the queue. Default: 86400.
 
 *MoveDataAside=*
 	_yes_ or _no_: as *--move-data-aside* of *dhetcd*(1). Default: no.
@@ -86,15 +88,16 @@ the login shell there prints before the connection is made does no harm.
 	*dhetcd plan* says where it applies. Default: no.
 
 *KeepJobs=*, *KeepDays=*
-	The records of jobs that have ended are removed when there are *KeepJobs=* newer ones that ended in the same way (1 to
-	10000), or when they ended more than *KeepDays=* days (1 to 36500) before the newest two: however many jobs are refused or canceled, one that
-	succeeded can still be rolled back. Stuck ones are kept. Defaults: 20 and 90.
+	The record of a finished job is removed when *KeepJobs=* newer jobs (1 to 10000) have ended in the same state, or when it
+	ended more than *KeepDays=* days (1 to 36500) before the newest two. Refused or canceled jobs therefore never displace a
+	successful one that could still be rolled back. Stuck jobs are kept. Defaults: 20 and 90.
 
-	On every host they also apply, with the settings there, to what the host keeps of jobs: its records and snapshots.
+	Each host also applies its own values to the records and snapshots that it keeps of other hosts' jobs.
 
 *KeepBackups=*
-	How many snapshots of *dhetcd backup* are kept, with the records of their jobs, to which the two above do not apply; 1 to 10000. When one
-	more has succeeded, the oldest is removed. Each takes as much of _/var/lib/dhetcd_ as etcd's database. Default: 7.
+	How many backups of *dhetcd backup* are kept, with the records of their jobs; 1 to 10000. *KeepJobs=* and *KeepDays=* do not
+	apply to them. When another backup succeeds, the oldest is removed. Each takes as much disk space as etcd's database.
+	Default: 7.
 
 # [BACKUP]
 
@@ -106,11 +109,12 @@ the login shell there prints before the connection is made does no harm.
 # [RECOVER]
 
 *BudgetSec=*
-	How long going back, or going forward after the promotion, is tried before a job is called stuck, and how long a learner may
-	be silent before its job is rolled back; 1 to 86400. Default: 300.
+	How long a rollback, or a step after the point of no return, is retried before the job is stuck; and how long a learner may
+	fail to answer before its job is rolled back. 1 to 86400. Default: 300.
 
 *RetryBudgetSec=*
-	How long a stuck job is tried each time *dhetcd-recover.timer* comes; 1 to 86400. At least one try is made. Default: 30.
+	How long a stuck job is retried each time *dhetcd-recover.timer* elapses; 1 to 86400. At least one attempt is made. Default:
+	30.
 
 # [SCRIPTS]
 
@@ -124,10 +128,10 @@ the login shell there prints before the connection is made does no harm.
 	discarded. Read on the host concerned. Default: none.
 
 *WritableByOthers=*
-	_yes_ or _no_: whether the vendor's scripts may belong to, or be writable by, others than root. They run as root, so whoever can
-	write to _install_, _bin_ or _lib_ below _/usr/illumon/latest_ can become root; with _no_ such a host is refused before anything
-	is changed. Say _yes_ where that is known, as where DH_ADMIN_USER owns the installation and may run these scripts with *sudo*
-	anyway. Read on the host concerned. Default: no.
+	_yes_ or _no_: whether the vendor's scripts may be owned by, or writable by, users other than root. They run as root, so
+	whoever can write to _install_, _bin_ or _lib_ below _/usr/illumon/latest_ can become root. With _no_, such a host is
+	refused before anything is changed. Set _yes_ if you accept that, for example because DH_ADMIN_USER owns the installation
+	and may run these scripts with *sudo* anyway. Read on the host concerned. Default: no.
 
 # [INSTALL]
 
@@ -137,11 +141,11 @@ the login shell there prints before the connection is made does no harm.
 # [METRICS]
 
 *TextfileDirectory=*
-	The directory of *node_exporter*'s textfile collector. Where it exists, _dhetcd.prom_ there is replaced whenever the state of
-	a job changes; see METRICS in *dhetcdd*(8). Empty: none. *dhetcdd.service* must be allowed to write there: another
-	directory than the default needs a _ReadWritePaths=_ in a drop-in. Default: _/var/lib/prometheus/node-exporter_.
+	The directory of *node_exporter*'s textfile collector. If it exists, _dhetcd.prom_ in it is replaced whenever the state of a
+	job changes; see METRICS in *dhetcdd*(8). An empty value disables the metrics. A directory other than the default needs
+	_ReadWritePaths=_ in a drop-in of *dhetcdd.service*. Default: _/var/lib/prometheus/node-exporter_.
 
-Times are whole seconds, where nothing else is said 1 to 31622400.
+Times are whole seconds, from 1 to 31622400 unless stated otherwise.
 
 # SEE ALSO
 

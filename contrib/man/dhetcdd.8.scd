@@ -17,17 +17,17 @@ dhetcd-recover.service, dhetcd-recover.timer
 *dhetcdd* runs as root on every host of the cluster. The system bus starts it when somebody calls *org.dhetcd1*.
 It opens no port and no internet socket.
 
-On each host it does the host's own part of a node addition: it reads facts, takes snapshots, keeps the host's lock, and starts and
-stops *dh-etcd.service* through systemd. What changes configuration files is done by *dhetcd-host*, a process of its own for
+On each host, it does that host's part of a job: it reads facts, takes snapshots, holds the host's lock, and starts and
+stops *dh-etcd.service* through systemd. Configuration files are changed by *dhetcd-host*, which is a separate process for
 each call, in a sandboxed transient unit:
 
 *dhetcd-host-*_JOB_*-*_STEP_*-*_METHOD_*.service*
-	One call, from beginning to end. It goes on when the connection is lost or *dhetcdd* is restarted, and the same call again waits
-	for it or gets its answer.
+	One call. It continues if the connection is lost or *dhetcdd* is restarted. A repeated call waits for the unit, or gets its
+	stored answer.
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
-	One of the vendor's scripts, started by it. What these can write, and how files are replaced, is in *dhetcd-steps*(7).
-	Where systemd cannot set up its mounts, the script is not run.
+	One of the vendor's scripts, started by a call. *dhetcd-steps*(7) says what the scripts can write, and how files are
+	replaced. If systemd cannot set up the unit's mounts, the script is not run.
 
 *dhetcd-survey-*_PID_*.service*
 	Tries the client folders and the peer ports for the checks of *dhetcd-doctor*(1), in a sandbox that can write nothing. Each client
@@ -35,12 +35,13 @@ each call, in a sandboxed transient unit:
 	7 seconds during the preflight.
 
 *dhetcd-users-*_PID_*.service*, *dhetcd-users-private-*_PID_*.service*
-	Read DH_ADMIN_USER from the vendor's _dh_users_, as a user who owns nothing. The second runs only if the first has met a file that is
-	closed to other accounts, and only root can change the vendor's scripts (or *WritableByOthers=* accepts that others can). It may read
-	all but the secrets of dhetcd, etcd and the system, which _dhetcd-users-private-.service.d/unreadable.conf_ lists.
+	Read DH_ADMIN_USER from the vendor's _dh_users_, as a user who owns nothing. The second unit runs only if the first could
+	not read a file, and only root can change the vendor's scripts (or *WritableByOthers=* accepts that others can). It may read
+	everything except the secrets of dhetcd, etcd and the system, which _dhetcd-users-private-.service.d/unreadable.conf_ lists.
 
 *dhetcd-connect-*_PID_*.service*
-	Of the *preflight* of a host with dhetcd 1.0. It tries a TCP connection to the etcd ports of other nodes, and sends nothing.
+	Used by the *preflight* of a host with dhetcd 1.0. It opens TCP connections to the etcd ports of other nodes, and sends
+	nothing.
 
 *dhetcd-etcd-defrag-*_JOB_*-*_STEP_*.service*
 	Runs as the user of *dh-etcd* while that is stopped, and defragments a copy of its database. A start of *dh-etcd* ends it first.
@@ -53,41 +54,42 @@ When one of these units fails, the message has its status, such as _217/USER_, a
 program only systemd's own lines are quoted. Their input and output are files in _/run/dhetcd_. No unit needs a user namespace or an
 SELinux module.
 
-On the host where a job was requested it also keeps the queue. A job is done by a
-worker in a transient unit of its own, *dhetcd-job-*_JOB_*.service* (and *dhetcd-probe-*_ID_*.service*, which changes nothing). When the worker dies of anything, systemd itself
-starts the recovery of what it left (*ExecStopPost=*). Only once the unit is gone does *dhetcdd* read the outcome from the
-job's log. So *dhetcdd* may be killed, restarted and updated at any time: it finds the running unit again, and goes
-on with the queue. One thing it forgets then: units of *dhetcd-add@.service*(8) that are started by one command become one job within
-about a second; those that ask after a restart in that second become a job of their own, which waits for the first.
+On the host where a job was requested, *dhetcdd* also keeps the queue. Each job is run by a worker in its own transient
+unit, *dhetcd-job-*_JOB_*.service*; queries that change nothing run in *dhetcd-probe-*_ID_*.service*. If the worker dies,
+systemd starts the recovery (*ExecStopPost=*). *dhetcdd* reads the outcome from the job's log only after the unit has ended.
+It may therefore be killed, restarted or updated at any time: it finds the running unit again, and continues with the queue.
+The one exception: if it restarts during the second in which it gathers several *dhetcd-add@.service*(8) units into one job,
+the remaining units become a second job.
 
 # SHUTDOWN
 
-While a job runs, *systemd-logind*(8), where it runs, is asked not to shut down (*systemd-inhibit --list*): who is
-not root is refused, and root is warned on a terminal. A shutdown that goes ahead does not wait for the job, which is
-recovered at the next boot.
+While a job runs, it holds a shutdown inhibitor of *systemd-logind*(8), if that is running (*systemd-inhibit --list*). Other
+users' shutdown requests are refused, and root is warned on a terminal. A shutdown that goes ahead does not wait for the
+job, which is recovered at the next boot.
 
 # AFTER A CRASH
 
-The packages enable what starts this, _/usr/lib/systemd/system-preset/80-dhetcd.preset_ names it, and an update keeps what
-*systemctl disable* took away. From the source: *systemctl preset dhetcd-recover.service dhetcd-recover.timer*.
+The packages enable the recovery units through _/usr/lib/systemd/system-preset/80-dhetcd.preset_. An update does not enable
+a unit that was disabled. After an installation from source, run *systemctl preset dhetcd-recover.service
+dhetcd-recover.timer*.
 
-Nothing has to be repaired before etcd starts, since no file of its configuration is ever half written. The worker, wherever
-it is, finds out what was done and goes on, or undoes the whole addition.
+Nothing has to be repaired before etcd starts, because no configuration file is ever half written. The worker finds out from
+its log and the member list what was done, and completes the job or rolls it back.
 
-Files that were just being written when a process was killed (_\*.dhetcd-??????_ below _/var/lib/dhetcd_) go when the host is
-released, on the job's own host when the job has ended; and with them what no snapshot needs any more.
+Temporary files of a killed process (_\*.dhetcd-??????_ below _/var/lib/dhetcd_) are removed when the host is unlocked, and
+on the job's own host when the job has ended. So are stored files that no snapshot needs any more.
 
-When this host shuts down, a job that cannot be rolled back at once because its services are being stopped does not hold up
-the shutdown: the next boot goes on with it.
+During a shutdown of this host, a job that cannot be rolled back because services are stopping does not delay the shutdown.
+It continues after the next boot.
 
-*dhetcd-recover.service* is run at boot, once the network is there, and every 5 minutes by *dhetcd-recover.timer*; where no job
-is open (no _/var/lib/dhetcd/jobs/\*/open_), systemd skips it and starts nothing. It starts *dhetcdd*, which recovers the
-jobs that a power cut left open and goes on with those that wait.
+*dhetcd-recover.service* runs at boot once the network is up, and every 5 minutes by *dhetcd-recover.timer*. If no job is
+unfinished (no _/var/lib/dhetcd/jobs/\*/open_), systemd skips it. Otherwise it starts *dhetcdd*, which recovers the
+interrupted jobs and continues with the queued ones.
 
-A job that could be brought neither forward nor back within *BudgetSec=* ends as stuck, for instance since a host stays away. When
-it goes back, each host that is as it was before is free for other jobs at once.
-Each run of the timer tries it again for *RetryBudgetSec=* (both in *dhetcd.conf*(5)). A try that fails like the one before
-writes no record and is logged at priority _info_ only. *dhetcd recover* _JOB_ tries now. For another interval:
+A job that can be neither completed nor rolled back within *BudgetSec=* is stuck, for example because a host stays
+unreachable. During a rollback, each restored host is unlocked at once. Each run of the timer retries the job for
+*RetryBudgetSec=* (both in *dhetcd.conf*(5)). A retry that fails in the same way writes no record, and is logged at priority
+_info_. *dhetcd recover* _JOB_ retries at once. To change the interval:
 
 	systemctl edit dhetcd-recover.timer
 
@@ -97,29 +99,28 @@ OnCalendar=\*:0/15
 
 # OLD RECORDS
 
-When a host is released, and when it is started, *dhetcdd* removes the records and snapshots of jobs beyond *KeepJobs=* or
-*KeepDays=* of that host's own *dhetcd.conf*(5), and what no snapshot needs any more. Those of the job that has locked the host are
-kept, however old.
+When a host is unlocked, and when *dhetcdd* starts, it removes the records and snapshots of jobs beyond *KeepJobs=* or
+*KeepDays=* of that host's own *dhetcd.conf*(5). Those of the job that has locked the host are kept, however old.
 
 Each record carries the version of its format. One that is damaged, or of a newer format, is never removed: *dhetcd list* and
 *dhetcd show* report it. Nor are the jobs of dhetcd 0.1.0 removed. See _/usr/share/doc/dhetcd/upgrading.md_.
 
 # REMOVAL
 
-The package is not removed while a job is open or has locked this host. With it go the schedules of this host
-and _dhetcd.prom_. Settings, keys and records stay (_/etc/dhetcd_, _/var/lib/dhetcd_, _/var/lib/dhetcd-ssh_) until they are purged,
-as Debian's packages do with what is theirs, or, after an RPM, which knows no purge, until somebody removes them (an edited _dhetcd.conf_ is _dhetcd.conf.rpmsave_ then). With a purge the
-private key in _/etc/dhetcd/ssh_ is gone as well (to keep it, do not purge); what other hosts have in _authorized_keys_ of it is for
-nobody any more. The user and the group stay in any case.
+The package cannot be removed while a job is unfinished or has locked this host. Removing it also removes this host's
+schedules and _dhetcd.prom_. Settings, keys and records (_/etc/dhetcd_, _/var/lib/dhetcd_, _/var/lib/dhetcd-ssh_) stay until
+the Debian package is purged. RPM has no purge, so they stay until they are removed by hand; an edited _dhetcd.conf_ becomes
+_dhetcd.conf.rpmsave_. A purge also deletes the private key in _/etc/dhetcd/ssh_, but not its entries in other hosts'
+_authorized_keys_. The user and the group always stay.
 
 No removal deletes a backup of etcd's data. A purge moves them to _/var/backups/dhetcd/JOB.snapshot_, and says so; *dhetcd restore*
 takes such a file. The configuration and passwords of that time are beside it, in _JOB.configuration.tar_.
 
 # NOTIFICATION
 
-For every job of this host that ends, however it was started, and for one that gets stuck, *dhetcdd* starts
-*dhetcd-notify@*_JOB_*.service*, if there is one: once, not each time that a stuck job is tried again in vain. An example, which sends a
-mail or calls a webhook, is in _/usr/share/dhetcd/notify_. To use it:
+When a job of this host ends or gets stuck, *dhetcdd* starts *dhetcd-notify@*_JOB_*.service*, if that unit exists. It is not
+started again for each failed retry of a stuck job. An example that sends mail or calls a webhook is in
+_/usr/share/dhetcd/notify_. To use it:
 
 ```
 cp /usr/share/dhetcd/notify/dhetcd-notify@.service /etc/systemd/system/
@@ -134,14 +135,15 @@ _WEBHOOK=URL_ in that file gets the job as JSON. With neither setting, the unit 
 On a host with the textfile collector of *node_exporter* (*TextfileDirectory=* of *dhetcd.conf*(5)):
 
 *dhetcd_jobs{state}*
-	Jobs that this host has records of, by state. An alert on _stuck_ is the one to have.
+	The number of jobs that this host has records of, by state. Alert on the state _stuck_.
 
 *dhetcd_last_backup_timestamp_seconds*
 	When the last successful *dhetcd backup* on this host ended; 0 if there is none. To be alerted when a nightly backup is
 	missing: _time() - max(dhetcd\_last\_backup\_timestamp\_seconds) > 93600_.
 
 *dhetcd_last_good_backup_timestamp_seconds*, *dhetcd_last_verified_backup_timestamp_seconds*
-	When the newest backup on this host was made, by any job, that has not failed a verification; and the newest that has passed one.
+	The time of the newest backup on this host, by any job, that has not failed a verification; and of the newest that has
+	passed one.
 
 *dhetcd_last_job_info{job,kind,state}*, *dhetcd_last_job_success*
 	The job that ended last, and whether it succeeded (1) or not (0).
@@ -150,7 +152,7 @@ On a host with the textfile collector of *node_exporter* (*TextfileDirectory=* o
 	When it ended, and how long that was after its request.
 
 *dhetcd_last_job_steps{result}*
-	Its steps that were done, undone, and not undone at first (_undo-failed_).
+	The number of the last job's steps that were done, undone, or whose undo failed (_undo-failed_).
 
 # FILES
 
@@ -158,19 +160,19 @@ _/var/lib/dhetcd/jobs/JOB/job.json_
 	A job: what was requested, and its state.
 
 _/var/lib/dhetcd/jobs/JOB/open_
-	There as long as the job waits, runs or is stuck.
+	Exists while the job is queued, running or stuck.
 
 _/var/lib/dhetcd/jobs/JOB/lost-hosts.json_
-	The hosts that it has ended without, until they are back.
+	The hosts that the job has left out, until they are back.
 
 _/var/lib/dhetcd/jobs/JOB/log.jsonl_
-	Its log: what it is about to do is on disk there before it is done.
+	The job's log. Each step is recorded here before it is run.
 
 _/var/lib/dhetcd/jobs/JOB/changes.json_
-	What it has changed of each host's files, without secrets: *dhetcd show* has it.
+	The changes to each host's files, without secrets, for *dhetcd show*.
 
 _/var/lib/dhetcd/host/JOB_
-	What this host did for which job. They hold keys of etcd: root only.
+	The records of this host's part in a job. They contain etcd's keys, so only root can read them.
 
 _/var/lib/dhetcd/host/JOB/snapshots/STEP/files_
 	The configuration of this host before a step, as plain copies.
@@ -184,11 +186,11 @@ _/etc/dhetcd/dhetcd.conf_
 # POLKIT ACTIONS
 
 *org.dhetcd1.add-node*
-	Ask for a job that adds nodes, and cancel it again. Details: *nodes*, for canceling also *job*.
+	Request a job that adds nodes, and cancel it. Details: *nodes*; for canceling also *job*.
 
 *org.dhetcd1.rollback*
-	Cancel a job of somebody else, of whatever kind; roll a job back, recover a stuck one, take one over. Details: *nodes*, *job*;
-	to recover all at once, *nodes* are those of all stuck jobs, and there is no *job*.
+	Cancel another user's job of any kind; roll a job back, recover a stuck one, or take one over. Details: *nodes*, *job*. When
+	all jobs are recovered at once, *nodes* has the nodes of all stuck jobs, and *job* is absent.
 
 *org.dhetcd1.remove-node*
 	Remove a member from the cluster, and cancel that before it is removed. Details: *nodes*, *kind*.
@@ -222,50 +224,51 @@ _/etc/dhetcd/dhetcd.conf_
 	Schedule a job, and unschedule it. Details: *nodes*, *on*.
 
 *org.dhetcd1.inspect*
-	Inspect, and change nothing: *dhetcd cluster*, *plan*, *doctor*, and which files a job has changed; and, on each host, the facts that a worker reads.
+	Read without changing anything: *dhetcd cluster*, *plan*, *doctor*, the files that a job has changed, and the facts that a
+	worker reads on each host.
 
 *org.dhetcd1.host-manage*
-	What a worker does to a host. Detail: *method*. A preflight needs it on
-	every host, so that a job that may not change one of them is refused before anything is changed.
+	The changes that a worker makes on a host. Detail: *method*. The preflight needs it on every host, so a job that may not
+	change one of them is refused before anything is changed.
 
-Root is allowed without being asked. Everybody else is denied where no rule says otherwise, and the denial is in the journal
-(ACCESS_DENIED of *dhetcd-journal*(7)). Not so what *dhetcdd* is never asked: who may not *systemctl start dhetcd-add@*_ADDRESS_ is
-refused by systemd, by *org.freedesktop.systemd1.manage-units*, and only told so. All methods by which a worker
-probes a host and changes it are refused by the bus itself to all but root and the group *dhetcd-ssh*, whatever polkit's rules say.
+Root is always allowed. Everybody else is denied unless a rule allows the action, and the denial is logged (ACCESS_DENIED in
+*dhetcd-journal*(7)). A user who may not run *systemctl start dhetcd-add@*_ADDRESS_ is refused by systemd
+(*org.freedesktop.systemd1.manage-units*), so *dhetcdd* logs nothing. Regardless of polkit's rules, the bus refuses the
+methods by which a worker examines and changes a host to everybody except root and the group *dhetcd-ssh*.
 
 The detail *nodes* has addresses separated by spaces, in the order in which they are added: a rule can allow some of them, as
 _action.lookup("nodes") == "10.128.1.150"_.
 
 # OPERATORS AND HOSTS THAT ARE NOT ROOT
 
-_/usr/share/polkit-1/rules.d/60-dhetcd.rules_ is in force (not on Debian 11, whose polkit takes no such rules: there root alone may do
-all of this), and allows two what else root alone may. Both are made by
-_/usr/lib/sysusers.d/dhetcd.conf_:
+_/usr/share/polkit-1/rules.d/60-dhetcd.rules_ grants rights to one group and one user, both created by
+_/usr/lib/sysusers.d/dhetcd.conf_. polkit 0.105, as in Debian 11, does not read such rules; see
+_/usr/share/doc/dhetcd/installing.md_.
 
-The group *dhetcd*, which nobody is in at first. On the host where jobs are started its members may add, cancel, roll back,
-schedule, back up and install, with *dhetcd* and with *systemctl start dhetcd-add@*_ADDRESS_; not restore, rescue or repair. To follow the lines of a
-job they also need to read the journal:
+The group *dhetcd* is empty at first. On the host where jobs are started, its members may add, rehearse, cancel, roll back,
+schedule, back up and install, with *dhetcd* and with *systemctl start dhetcd-add@*_ADDRESS_. They may not remove, replace,
+restore, rescue, repair, defragment or renew. To follow a job, they also need to read the journal:
 
 	usermod -aG dhetcd,systemd-journal USER
 
-systemd does not tell polkit the mode of a job: who may *systemctl start* one unit can, with *--job-mode=flush*, also cancel jobs of
-systemd that wait at that moment. Where that is too much, refuse _org.freedesktop.systemd1.manage-units_ to the group by a rule in
-_/etc/polkit-1/rules.d_; *dhetcd add* needs it not.
+systemd does not tell polkit the mode of a request. A user who may start one unit can therefore also cancel other pending
+systemd jobs, with *--job-mode=flush*. To prevent that, deny _org.freedesktop.systemd1.manage-units_ to the group by a rule
+in _/etc/polkit-1/rules.d_; *dhetcd add* does not need it.
 
-The user *dhetcd-ssh*, as whom *dhetcdd* of the host where the job runs logs in where its *dhetcd.conf*(5) has _User=dhetcd-ssh_. It,
-and any other member of the group of that name, may do a job's work on a host, which is as good as being root there. Nothing opens
-it until a key is in
-_/var/lib/dhetcd-ssh/.ssh/authorized_keys_. Let that open the bus, and nothing else:
+The user *dhetcd-ssh* is the account that a job's host logs in to if its *dhetcd.conf*(5) has _User=dhetcd-ssh_. This user,
+and any other member of the group of that name, may do a job's work on a host, which is equivalent to being root there.
+Nobody can log in until a key is added to _/var/lib/dhetcd-ssh/.ssh/authorized_keys_. Restrict that key to the bus:
 
 	restrict,command="systemd-stdio-bridge" ssh-ed25519 AAAA... dhetcd@dh1
 
-That line needs the account's shell. Where system accounts must have _nologin_, or sshd admits only certain users, log in as an
-ordinary account instead: name it in _User=_, give it that line, and on every host run the command below. sudo is not used.
+That line needs the account to have a shell. If system accounts must have _nologin_, or sshd admits only certain users, use
+an ordinary account instead: name it in _User=_, give it that line, and run the command below on every host. sudo is not
+used.
 
 	usermod -aG dhetcd-ssh USER
 
-For another group of operators, copy the rules to _/etc/polkit-1/rules.d_ and change its name there. The copy holds besides the
-original, which without members and keys allows nothing.
+For another group of operators, copy the rules to _/etc/polkit-1/rules.d_, and change the group's name in the copy. The
+original still applies, but allows nothing while its group has no members and its user has no keys.
 
 # SEE ALSO
 

@@ -161,7 +161,7 @@ static int set_key(Config *c, const Key *key, const char *value, const char **re
         case KEY_UNSIGNED:
         case KEY_UINT64:
         case KEY_SECONDS:
-                *ret_wrong = "must be a whole number in the range that dhetcd.conf(5) gives";
+                *ret_wrong = "must be an integer in the range given in dhetcd.conf(5)";
                 if (number_from_string(value, key->min, key->max, &n) < 0)
                         return -EINVAL;
                 if (key->type == KEY_UNSIGNED)
@@ -241,7 +241,7 @@ static char *read_config_line(char *buffer, int size, void *stream) {
                 return strcpy(buffer, "\n");
         }
         if ((*buffer == ' ' || *buffer == '\t') && !strchr("\r\n;#", buffer[strspn(buffer, " \t")])) {
-                note_problem(r, &r->errors, "the line begins with a space, remove it", "");
+                note_problem(r, &r->errors, "the line begins with a space; remove it", "");
                 return strcpy(buffer, "\n");
         }
         strip_comment(buffer);
@@ -261,7 +261,7 @@ static int read_one(Reader *r, const char *path) {
         line = ini_parse_stream(read_config_line, r, on_key, r);
         if (line > 0) { /* no handler returned 0, so it is a line inih could not split */
                 r->line = (unsigned) line;
-                note_problem(r, &r->errors, "neither a [section] nor a Key=value", "");
+                note_problem(r, &r->errors, "the line is neither a [section] nor a Key=value", "");
         } else if (line < 0)
                 return -ENOMEM;
 

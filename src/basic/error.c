@@ -55,7 +55,7 @@ int fail_to_read(char **reterr, int error, const char *path, size_t max) {
         size_t unit = 0;
 
         if (error == -EBADFD)
-                return fail(reterr, error, "%s cannot be read: it is no regular file", path);
+                return fail(reterr, error, "%s cannot be read: it is not a regular file", path);
         if (error != -EFBIG)
                 return fail(reterr, error, "%s cannot be read: %s", path, strerror(-error));
 

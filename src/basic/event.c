@@ -11,6 +11,16 @@
 
 #define FIELDS_MAX 24U
 
+bool event_is_warning(EventKind kind) {
+        static const bool warnings[_EVENT_KIND_MAX] = {
+#define X(name, id) [EVENT_##name] = true,
+                WARNING_KINDS(X)
+#undef X
+        };
+
+        return warnings[kind];
+}
+
 const char *event_message_id(EventKind kind) {
         static const char *const ids[_EVENT_KIND_MAX] = {
 #define X(name, id) [EVENT_##name] = id,

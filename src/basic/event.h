@@ -7,10 +7,29 @@
 
 #include <stdarg.h>
 #include <stdbool.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <syslog.h>
 
 #include "cleanup.h"
+
+/* Remarks that do not end a job. A plan shows them too. WARNING is for those that no other kind explains. */
+#define WARNING_KINDS(X)                                                                                               \
+        X(WARNING, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a16")                                                                 \
+        X(EVEN_MEMBERS, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa0")                                                            \
+        X(CHECK_WARNING, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa1")                                                           \
+        X(JOB_NOTE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2")                                                                \
+        X(CERTIFICATE_NOTE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa3")                                                        \
+        X(HOST_LEFT_OUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa4")                                                           \
+        X(STEP_RETRIED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa5")                                                            \
+        X(FILE_KEPT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa6")                                                               \
+        X(BACKUP_INCOMPLETE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa7")                                                       \
+        X(REPORT_INCOMPLETE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa8")                                                       \
+        X(RECORD_FAILED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa9")                                                           \
+        X(SETTING_IGNORED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aaa")                                                         \
+        X(CALL_FAILED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aab")                                                             \
+        X(ETCD_SLOW, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aac")                                                               \
+        X(WORKER_FAILED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aad")
 
 #define EVENT_KINDS(X)                                                                                                 \
         X(JOB_QUEUED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a01")                                                              \
@@ -29,7 +48,7 @@
         X(STEP_UNDOING, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a13")                                                            \
         X(STEP_UNDONE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a14")                                                             \
         X(UNDO_FAILED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a15")                                                             \
-        X(WARNING, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a16")                                                                 \
+        WARNING_KINDS(X)                                                                                               \
         X(SNAPSHOT_TAKEN, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a17")                                                          \
         X(HOST_RESTORED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18")                                                           \
         X(SCRIPT_OUTPUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19")                                                           \
@@ -90,6 +109,8 @@ typedef struct EventContext {
 void log_event(EventKind kind, int priority, const EventContext *context, const char *format, ...) _printf_(4, 5);
 void log_event_args(EventKind kind, int priority, const EventContext *context, const char *format, va_list ap)
         _printf_(4, 0);
+
+bool event_is_warning(EventKind kind);
 
 /* The MESSAGE_ID of a kind, 32 hexadecimal digits. */
 const char *event_message_id(EventKind kind);

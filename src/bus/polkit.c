@@ -114,7 +114,7 @@ static void log_denial(const Question *q) {
                                    .caller_uid = number,
                                    .caller_comm = comm,
                                    .caller_unit = unit },
-                  "User id %s (program '%s' in %s) may not call %s: polkit does not allow %s", number,
+                  "User ID %s (program '%s' in %s) may not call %s: polkit does not allow %s", number,
                   comm ?: "unknown", unit ?: "an unknown unit", sd_bus_message_get_member(q->message), q->action);
 }
 
@@ -123,15 +123,15 @@ static int deny(const Question *q, sd_bus_error *reterr) {
 
         log_denial(q);
         if (q->challenge)
-                return sd_bus_error_setf(
-                        reterr, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED,
-                        "%s needs a password that nobody was there to type; allow %s to this user by a "
-                        "rule in /etc/polkit-1/rules.d",
-                        member, q->action);
+                return sd_bus_error_setf(reterr, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED,
+                                         "%s needs a password, and there was no terminal to ask for it; allow %s for "
+                                         "this user by a rule in /etc/polkit-1/rules.d",
+                                         member, q->action);
         return sd_bus_error_setf(
                 reterr, SD_BUS_ERROR_ACCESS_DENIED,
-                q->silent ? "%s is not allowed: polkit does not answer for %s. Install polkit, or do it as root"
-                          : "%s is not allowed: polkit refuses %s to this user",
+                q->silent
+                        ? "%s is not allowed: polkit does not answer for %s. Install polkit, or run the command as root"
+                        : "%s is not allowed: polkit denies %s to this user",
                 member, q->action);
 }
 
@@ -244,14 +244,15 @@ int polkit_check(Polkit *p, sd_bus_message *m, const char *action, const char *c
 
         r = polkit_caller_uid(m, &uid);
         if (r < 0)
-                return sd_bus_error_set_errnof(reterr, r, "it is not known who calls %s", sd_bus_message_get_member(m));
+                return sd_bus_error_set_errnof(reterr, r, "the caller of %s cannot be identified",
+                                               sd_bus_message_get_member(m));
         if (uid == 0)
                 return 1;
         if (!may_ask(p, uid))
                 return sd_bus_error_setf(reterr, SD_BUS_ERROR_LIMITS_EXCEEDED,
-                                         "too many calls wait for polkit; try again");
+                                         "too many calls are waiting for polkit; try again");
         r = question_new(p, m, uid, action, details, handler, userdata);
         if (r < 0)
-                return sd_bus_error_set_errnof(reterr, r, "polkit cannot be asked: %s", strerror(-r));
+                return sd_bus_error_set_errnof(reterr, r, "polkit cannot be queried: %s", strerror(-r));
         return 0;
 }

@@ -21,17 +21,17 @@ int unit_job_result_check(const char *result, const char **ret_meaning) {
         } table[] = {
                 { "done", 0, "done" },
                 { "canceled", -ECANCELED, "canceled by another job or by an operator" },
-                { "timeout", -ETIMEDOUT, "took longer than it may" },
+                { "timeout", -ETIMEDOUT, "the unit timed out" },
                 { "failed", -EIO, "failed" },
-                { "dependency", -EIO, "a unit that it needs failed" },
-                { "skipped", -ENOEXEC, "does not apply to the unit as it is" },
-                { "invalid", -ENOEXEC, "the unit cannot do this" },
-                { "assert", -EPROTO, "an assertion of the unit does not hold" },
+                { "dependency", -EIO, "a unit that it depends on failed" },
+                { "skipped", -ENOEXEC, "the operation does not apply to the unit in its present state" },
+                { "invalid", -ENOEXEC, "the unit does not support this operation" },
+                { "assert", -EPROTO, "an assertion of the unit failed" },
                 { "unsupported", -EOPNOTSUPP, "not supported by this system" },
                 { "collected", -ECANCELED, "the unit was unloaded" },
-                { "once", -ENOEXEC, "the unit may be started only once in a boot" },
+                { "once", -ENOEXEC, "the unit may be started only once per boot" },
                 { "frozen", -EDEADLK, "the unit is frozen" },
-                { "concurrency", -EBUSY, "the unit's slice runs as many units as it may" },
+                { "concurrency", -EBUSY, "the unit's slice has reached its limit of running units" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
@@ -143,14 +143,14 @@ int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeo
                 r = sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "Subscribe",
                                              NULL, NULL, NULL);
         if (r < 0)
-                return fail(reterr, r, "systemd cannot be asked about %s: %s", unit, strerror(-r));
+                return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, strerror(-r));
         r = unit_call(bus, call, unit, timeout, &reply, reterr);
         if (r >= 0) {
                 r = sd_bus_message_read(reply, "o", &w.path);
                 if (r >= 0)
                         r = wait_for(bus, &w, begun + timeout);
                 if (r < 0)
-                        (void) fail(reterr, r, "%s: its end was not seen: %s", unit, strerror(-r));
+                        (void) fail(reterr, r, "%s: waiting for the result failed: %s", unit, strerror(-r));
         }
         result = w.result ?: r == -ETIMEDOUT ? strdup("timeout") : NULL;
         if (ret_result)

@@ -164,7 +164,7 @@ int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr
         if (r >= 0)
                 r = read_properties(properties, &s);
         if (r < 0)
-                return fail(reterr, r, "systemd cannot be asked about %s: %s", unit, e.message ?: strerror(-r));
+                return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, e.message ?: strerror(-r));
         if (query_systemd(bus, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitFileState", unit, &file, NULL) >= 0)
                 (void) (sd_bus_message_read(file, "s", &state) < 0);
         s.unit_file_state = strdup(state);

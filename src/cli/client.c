@@ -20,7 +20,7 @@ static const struct {
         { DBUS_ERROR_TIMED_OUT,
           "dhetcdd did not start; see \"systemctl status dhetcdd\" and \"journalctl -u dhetcdd\"" },
         { SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED,
-          "This needs an administrator's authentication; run it as root, or on a terminal without --no-ask-password" },
+          "This needs an administrator's authentication. Run it as root, or on a terminal without --no-ask-password" },
 };
 
 int client_error(const sd_bus_error *error) {
@@ -39,7 +39,7 @@ int client_check_host(void) {
         /* ssh has no destination that begins with '-', and takes nothing else for one. */
         if (!args.host || (*args.host && *args.host != '-' && !strpbrk(args.host, " \t\n")))
                 return EXIT_DONE;
-        fprintf(stderr, "dhetcd: -H takes a host as ssh does, USER@HOST, not \"%s\"\n", args.host);
+        fprintf(stderr, "dhetcd: -H takes [USER@]HOST, not \"%s\"\n", args.host);
         return EXIT_USAGE;
 }
 
@@ -106,7 +106,7 @@ int client_open(sd_bus **ret) {
                 return EXIT_FAILED;
         }
         if (r < 0) {
-                fprintf(stderr, "dhetcd: The system bus cannot be reached: %s\n", strerror(-r));
+                fprintf(stderr, "dhetcd: The system bus is unreachable: %s\n", strerror(-r));
                 return EXIT_FAILED;
         }
         return EXIT_DONE;
@@ -139,7 +139,7 @@ int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret) {
         int r = sd_bus_call(bus, call, CALL_TIMEOUT_USEC, &error, ret);
 
         if (r < 0 && args.host && sd_bus_is_open(bus) <= 0) {
-                fprintf(stderr, "dhetcd: The bus of %s cannot be reached. Try: ssh %s systemd-stdio-bridge --version\n",
+                fprintf(stderr, "dhetcd: The bus of %s is unreachable. Try: ssh %s systemd-stdio-bridge --version\n",
                         args.host, args.host);
                 return EXIT_FAILED;
         }

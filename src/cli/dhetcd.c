@@ -29,35 +29,33 @@ Args args = {
 static int verb_complete(int argc, char **argv);
 
 static const Verb own_verbs[] = {
-        { "list", 0, 0, verb_list, "list", "List the jobs (this is done without a verb, too)" },
+        { "list", 0, 0, verb_list, "list", "List the jobs (the default)" },
         { "add", 1, -1, verb_add, "add NODE...", "Add hosts to the etcd cluster", offer_nodes },
         { "cluster", 0, 0, verb_cluster, "cluster", "Show the members of the cluster and their status" },
         { "plan", 1, -1, verb_plan, "plan NODE...",
           "Show what \"add\" would do; also: plan remove|replace|defrag|renew ...", offer_for_plan },
         { "check", 1, -1, verb_plan, "check NODE...", "The same as plan", offer_for_plan },
-        { "doctor", 0, 0, verb_doctor, "doctor", "Find what is wrong, and what fixes it" },
-        { "schedule", 0, -1, verb_schedule, "schedule NODE...", "Add them at a date (--on); without NODE: list",
-          offer_nodes },
+        { "doctor", 0, 0, verb_doctor, "doctor", "Find problems, and show the commands that fix them" },
+        { "schedule", 0, -1, verb_schedule, "schedule NODE...",
+          "Add nodes at a date (--on); without NODE, list the schedules", offer_nodes },
         { "unschedule", 1, 1, verb_unschedule, "unschedule NODE", "Remove a schedule", offer_scheduled },
         { "show", 1, 1, verb_show, "show JOB", "Show one job and its steps", offer_jobs },
-        { "report", 1, 1, verb_report, "report JOB", "Write all that is known of a job as one HTML page", offer_jobs },
+        { "report", 1, 1, verb_report, "report JOB", "Write a report of a job as one HTML page", offer_jobs },
         { "backup", 0, 1, verb_backup, "backup [BACKUP]",
           "Save etcd's data and configuration; --list, --export, --verify", offer_snapshots },
         { "restore", 1, 2, verb_restore, "restore BACKUP [JOB]",
-          "Put the whole cluster back to a backup: a job's, or a file", offer_snapshots },
+          "Restore the whole cluster from a job's backup or a file", offer_snapshots },
         { "watch", 0, 1, verb_watch, "watch [JOB]", "Follow a job to its end", offer_jobs },
-        { "cancel", 1, 1, verb_cancel, "cancel JOB", "Cancel a job: what it has changed is rolled back",
-          offer_open_jobs },
-        { "rollback", 1, 1, verb_rollback, "rollback JOB", "Take the nodes of a finished job out again",
+        { "cancel", 1, 1, verb_cancel, "cancel JOB", "Cancel a job, and roll back its changes", offer_open_jobs },
+        { "rollback", 1, 1, verb_rollback, "rollback JOB", "Undo a finished addition, and remove its nodes again",
           offer_finished_jobs },
-        { "recover", 0, 1, verb_recover, "recover JOB", "Bring a stuck job to an end, forward or back",
-          offer_stuck_jobs },
-        { "config", 0, 0, verb_config, "config", "Show the configuration and where each value is from" },
-        { "rescue", 0, 1, verb_rescue, "rescue [JOB]", "The quorum is lost: go on with this member alone",
+        { "recover", 0, 1, verb_recover, "recover JOB", "Complete or roll back a stuck job", offer_stuck_jobs },
+        { "config", 0, 0, verb_config, "config", "Show the settings, and the file that sets each" },
+        { "rescue", 0, 1, verb_rescue, "rescue [JOB]", "After the quorum is lost, continue with this member alone",
           offer_stuck_jobs },
         { "trust", 0, 1, verb_trust, "trust HOST", "Show a host's ssh key, and pin it", offer_nodes },
-        { "cnf", 1, -1, verb_cnf, "cnf VERB [HOST...]", "cluster.cnf of the installer: show, check, add, remove",
-          offer_for_cnf },
+        { "cnf", 1, -1, verb_cnf, "cnf VERB [HOST...]",
+          "Show, check or edit the installer's cluster.cnf: show, check, add, remove", offer_for_cnf },
         { "complete", 0, -1, verb_complete },
 };
 
@@ -107,9 +105,10 @@ static void print_heading(const char *words) {
 
 static void help(void) {
         printf("dhetcd [OPTION...] [VERB] [ARGUMENT...]\n\n"
-               "Adds nodes to the etcd cluster of a Deephaven installation. Either every new node is a\n"
-               "healthy voting member and every host has the new configuration, or all is as it was\n"
-               "before; this holds after any crash of any process or host.\n\nVerbs:\n");
+               "Adds nodes to the etcd cluster of a Deephaven installation. Either every new node becomes a\n"
+               "healthy voting member and every host has the new configuration, or everything is rolled\n"
+               "back. This also holds after a crash of any process or host.\n\n"
+               "Verbs:\n");
         for (const Verb *v = verbs; v->name; v++)
                 if (v->help) {
                         _cleanup_free_ char *what = format("  %s", v->synopsis);
@@ -123,8 +122,9 @@ static void help(void) {
                                 print_heading(o->verbs);
                         print_option(o);
                 }
-        printf("\nExit codes: 0 done, 1 failed or refused, 2 usage, 3 doctor found something, 10 rolled back,\n"
-               "11 stuck, 75 busy, 130 and 143 interrupted, while the job goes on.\n"
+        printf("\n"
+               "Exit codes: 0 done, 1 failed or refused, 2 usage, 3 doctor found something, 10 rolled back,\n"
+               "11 stuck, 75 busy, 130 and 143 interrupted (the job continues).\n"
                "See dhetcd(1).\n");
 }
 
@@ -141,8 +141,8 @@ static bool is_local(const char *verb) {
 static int check_host_for_verb(const char *verb) {
         if (!args.host || (!is_local(verb) && !args.on)) /* a date is one of the host's own clock */
                 return client_check_host();
-        fprintf(stderr, "dhetcd: \"%s\" is not done with -H; run it there: ssh -t %s dhetcd %s\n", verb, args.host,
-                verb);
+        fprintf(stderr, "dhetcd: \"%s\" cannot be used with -H; run it on that host: ssh -t %s dhetcd %s\n", verb,
+                args.host, verb);
         return EXIT_USAGE;
 }
 
@@ -274,8 +274,8 @@ static int run_verb(int argc, char **argv) {
         if (!v)
                 return unknown_verb(argv[0]);
         if (argc - 1 < v->min || (v->max >= 0 && argc - 1 > v->max)) {
-                fprintf(stderr, "dhetcd: Too %s arguments; the form is: dhetcd %s\n",
-                        argc - 1 < v->min ? "few" : "many", v->synopsis);
+                fprintf(stderr, "dhetcd: Too %s arguments. Usage: dhetcd %s\n", argc - 1 < v->min ? "few" : "many",
+                        v->synopsis);
                 return EXIT_USAGE;
         }
         k = options_check(v->name);

@@ -199,7 +199,7 @@ static int on_job_changed(sd_bus_message *signal, void *userdata, sd_bus_error *
 
 /* No answer comes any more, and a shutdown must not wait for us. */
 static int leave_to_next_boot(Follow *f) {
-        fprintf(stderr, "dhetcd: This host is shutting down; its next boot goes on with job %s.\n", f->job);
+        fprintf(stderr, "dhetcd: This host is shutting down; job %s continues after the next boot.\n", f->job);
         f->signal = SIGTERM;
         return sd_event_exit(f->event, 0);
 }
@@ -302,7 +302,7 @@ static void cancel(Follow *f) {
                 fprintf(stderr, "dhetcd: Job %s could not be canceled (%s); run \"dhetcd cancel %s\"\n", f->job,
                         strerror(-r), f->job);
         else if (!args.unit)
-                fprintf(stderr, "Canceling job %s. This waits for its end.\n", f->job);
+                fprintf(stderr, "Canceling job %s, and waiting for it to end.\n", f->job);
         else
                 (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
 }
@@ -322,8 +322,8 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
         }
         if (asks_first && f->interrupts == 1)
                 fprintf(stderr,
-                        "\nJob %s goes on, also when this terminal is closed. Press ^C again to cancel it, as "
-                        "\"dhetcd cancel %s\" does.\n",
+                        "\nJob %s continues even if this terminal is closed. Press ^C again to cancel it, as \"dhetcd "
+                        "cancel %s\" does.\n",
                         f->job, f->job);
         else
                 cancel(f);
@@ -384,7 +384,8 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
         if (r < 0)
                 return client_fail(r);
         if (args.host && shows_lines())
-                fprintf(stderr, "dhetcd: Only the job's state is shown. For all of it: ssh -t %s dhetcd watch %s\n",
+                fprintf(stderr,
+                        "dhetcd: Only the job's state is shown. For its progress, run: ssh -t %s dhetcd watch %s\n",
                         args.host, job);
         if (!args.host && args.json == JSON_OFF && !args.quiet &&
             journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
@@ -415,7 +416,8 @@ int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
                 return EXIT_DONE;
         }
         if (!args.quiet && args.json == JSON_OFF && !args.unit)
-                fprintf(stderr, "Job %s does not depend on this command; \"dhetcd watch %s\" shows it again.\n", job,
+                fprintf(stderr,
+                        "Job %s continues if this command is interrupted; \"dhetcd watch %s\" shows it again.\n", job,
                         job);
         return follow_job(job, since, FOLLOW_OWN);
 }

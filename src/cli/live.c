@@ -231,7 +231,7 @@ char *live_draw(const Live *l, size_t width, size_t height, uint64_t now, int fd
         span_to_string(l->begun > 0 && now > l->begun ? now - l->begun : 0, span);
         draw_line(&c, COLOUR_BOLD, "Job %s%s%s, %s", l->job, l->node ? ": node " : "", l->node ?: "", span);
         if (from > 0)
-                draw_line(&c, COLOUR_GREY, "  … %zu steps before", from);
+                draw_line(&c, COLOUR_GREY, "  … %zu earlier steps", from);
         for (size_t i = from; i < l->n; i++)
                 draw_row(l, &c, l->rows + i, now);
         if (l->present && l->present->ended == 0 && l->total > 0 && l->what)

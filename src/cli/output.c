@@ -122,12 +122,13 @@ int confirm(const char *what) {
         if (args.yes)
                 return EXIT_DONE;
         if (!isatty(STDIN_FILENO)) {
-                fprintf(stderr, "dhetcd: No terminal to ask on; nothing was changed. Use --yes\n");
+                fprintf(stderr,
+                        "dhetcd: There is no terminal to ask for confirmation; nothing was changed. Use --yes\n");
                 return EXIT_FAILED;
         }
         fflush(stdout);
         fprintf(stderr, "\n%s\n", what);
-        if (asked_yes("Go on?"))
+        if (asked_yes("Continue?"))
                 return EXIT_DONE;
         fprintf(stderr, "Nothing was changed.\n");
         return EXIT_FAILED;

@@ -77,12 +77,12 @@ int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *re
         if (r < 0)
                 return r;
         if (list.n == 0)
-                return fail(reterr, -ENODATA, "there is no certificate in it");
+                return fail(reterr, -ENODATA, "it contains no certificate");
 
         r = time_of(X509_get0_notBefore(list.items[0]), ret_not_before);
         if (r >= 0)
                 r = time_of(X509_get0_notAfter(list.items[0]), ret_not_after);
-        return r < 0 ? fail(reterr, r, "the certificate's dates do not parse") : 0;
+        return r < 0 ? fail(reterr, r, "the certificate's dates cannot be parsed") : 0;
 }
 
 /* A file of the directory and what was found in it. */

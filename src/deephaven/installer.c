@@ -40,10 +40,10 @@ static int check_one(const char *path, mode_t type, uid_t uid, gid_t gid, char *
                 return 0;
         /* The group's bits are the mask of an ACL then, and say nothing of whom it names. */
         if ((st.st_mode & S_IWGRP) && getxattr(path, "system.posix_acl_access", NULL, 0) > 0)
-                return fail(reterr, -EPERM, "%s has an ACL by which others could change it; run: setfacl -b '%s'", path,
+                return fail(reterr, -EPERM, "%s has an ACL that lets other users change it; run: setfacl -b '%s'", path,
                             path);
         if ((st.st_mode & S_IWOTH) || ((st.st_mode & S_IWGRP) && st.st_gid != 0 && (uid == 0 || st.st_gid != gid)))
-                return fail(reterr, -EPERM, "%s can be changed by others than user %u; run: chmod go-w '%s'", path,
+                return fail(reterr, -EPERM, "%s is writable by users other than user %u; run: chmod go-w '%s'", path,
                             (unsigned) uid, path);
         return 0;
 }
@@ -53,7 +53,7 @@ int installer_check_path(const char *path, mode_t type, uid_t uid, gid_t gid, ch
         int r = 0;
 
         if (*path != '/' || strlen(path) >= sizeof(prefix))
-                return fail(reterr, -EINVAL, "'%s' is no absolute path", SHORT(path));
+                return fail(reterr, -EINVAL, "'%s' is not an absolute path", SHORT(path));
         strcpy(prefix, path);
         for (char *slash = prefix + 1; r >= 0 && (slash = strchr(slash, '/')); slash++) {
                 *slash = '\0';
@@ -82,7 +82,7 @@ static int find_jar(const char *dir, char **ret, char **reterr) {
                 if (!is_jar(e->d_name))
                         continue;
                 if (found)
-                        return fail(reterr, -EINVAL, "%s holds %s and %s: leave one of them there", dir,
+                        return fail(reterr, -EINVAL, "%s contains both %s and %s; keep only one of them", dir,
                                     strrchr(found, '/') + 1, e->d_name);
                 found = format("%s/%s", dir, e->d_name);
                 if (!found)
@@ -91,7 +91,7 @@ static int find_jar(const char *dir, char **ret, char **reterr) {
         if (errno != 0)
                 return -errno;
         *ret = TAKE_PTR(found);
-        return *ret ? 0 : fail(reterr, -EINVAL, "%s holds no Installer-VERSION.jar", dir);
+        return *ret ? 0 : fail(reterr, -EINVAL, "%s contains no Installer-VERSION.jar", dir);
 }
 
 static int find_java(char **ret, char **reterr) {
@@ -117,7 +117,7 @@ static int read_cnf(Installer *i, gid_t gid, char **reterr) {
                 return -ENOMEM;
         r = path_exists(path);
         if (r == 0)
-                return fail(reterr, -EINVAL, "%s is not there: put the edited one there, as the vendor's page says",
+                return fail(reterr, -EINVAL, "%s does not exist; put the edited file there, as the vendor's page says",
                             path);
         r = installer_check_path(path, S_IFREG, i->uid, gid, reterr); /* the scripts source it */
         if (r < 0)
@@ -141,7 +141,7 @@ static int read_cnf(Installer *i, gid_t gid, char **reterr) {
         r = cluster_cnf_generated_check(c);
         if (r == -EDOM)
                 return fail(reterr, -EINVAL,
-                            "%s: what the installer generated is for other nodes than those above it; drop it: "
+                            "%s: its generated part is for other nodes than those above it; to drop that part, run: "
                             "dhetcd cnf add --installer-dir='%s'",
                             path, i->dir);
         return r;
@@ -158,8 +158,8 @@ static int check_script(Installer *i, gid_t gid, bool generated, char **reterr) 
                 return there; /* the jar may make it */
         if (there == 0)
                 return fail(reterr, -EINVAL,
-                            "%s is not there; have the jar run again: dhetcd cnf add --installer-dir='%s'", i->script,
-                            i->dir);
+                            "%s does not exist; to have the jar generate it, run: dhetcd cnf add --installer-dir='%s'",
+                            i->script, i->dir);
         there = installer_check_path(i->script, S_IFREG, i->uid, gid, reterr);
         if (there >= 0 && access(i->script, X_OK) < 0)
                 return fail(reterr, -EINVAL, "%s cannot be run: %s; run: chmod +x '%s'", i->script, strerror(errno),
@@ -174,11 +174,11 @@ static int find_owner(Installer *i, gid_t *ret_gid, char **reterr) {
         if (lstat(i->dir, &st) < 0)
                 return fail(reterr, -EINVAL, "%s: %s", i->dir, strerror(errno));
         if (!S_ISDIR(st.st_mode))
-                return fail(reterr, -EINVAL, "%s is no folder", i->dir);
+                return fail(reterr, -EINVAL, "%s is not a folder", i->dir);
         errno = 0;
         p = getpwuid(st.st_uid);
         if (!p)
-                return fail(reterr, -EINVAL, "%s belongs to user %u, whom this host does not know", i->dir,
+                return fail(reterr, -EINVAL, "%s belongs to user %u, who does not exist on this host", i->dir,
                             (unsigned) st.st_uid);
         i->uid = st.st_uid;
         i->user = strdup(p->pw_name);

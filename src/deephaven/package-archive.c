@@ -174,7 +174,7 @@ static int read_data(struct archive *a, PackageEntry *e, char **reterr) {
                 if (n < 0)
                         return fail_damaged_archive(a, e->path, reterr);
                 if (n == 0)
-                        return fail(reterr, -EBADMSG, "entry '%s' is cut short", e->path);
+                        return fail(reterr, -EBADMSG, "entry '%s' is truncated", e->path);
                 done += (size_t) n;
         }
 
@@ -246,7 +246,7 @@ int package_archive_read(const void *packed, size_t size, PackageArchive **ret, 
         while ((r = archive_read_next_header(a, &metadata)) != ARCHIVE_EOF) {
                 /* A warning means that something of the entry was not understood, and would be lost. */
                 if (r != ARCHIVE_OK)
-                        return fail_damaged_archive(a, "it is not a tar archive we understand", reterr);
+                        return fail_damaged_archive(a, "its tar format is not supported", reterr);
                 if (package_entry_is_beside_top(metadata)) {
                         p->n_dropped++;
                         continue;

@@ -37,7 +37,7 @@ static int canonical_path(const char *raw, char **ret, char **reterr) {
         if (*raw == '/')
                 return refuse(reterr, raw, "has an absolute path");
         if (strlen(raw) > PATH_LENGTH_MAX)
-                return refuse(reterr, raw, "has too long a name");
+                return refuse(reterr, raw, "has a name that is too long");
 
         for (const char *s = raw; *s;) {
                 size_t length = strcspn(s, "/");
@@ -45,7 +45,7 @@ static int canonical_path(const char *raw, char **ret, char **reterr) {
                 if (length == 2 && memcmp(s, "..", 2) == 0)
                         return refuse(reterr, raw, "has \"..\" in its path");
                 if (length > NAME_LENGTH_MAX)
-                        return refuse(reterr, raw, "has too long a name");
+                        return refuse(reterr, raw, "has a name that is too long");
                 if (length > 0 && !(length == 1 && *s == '.')) {
                         if (++depth > DEPTH_MAX)
                                 return refuse(reterr, raw, "is nested too deeply");
@@ -75,7 +75,7 @@ static int check_absolute_link(const char *path, const char *target, char **rete
                 return refuse(reterr, path, "is a symbolic link with \"..\" in its absolute target");
         if (path_is_below(path, PACKAGE_TOP "/client") && !path_is_below(target, DH_SYSCONFIG_DIR) &&
             !path_is_below(target, "/etc/sysconfig/illumon.d/etcd"))
-                return refuse(reterr, path, "is a symbolic link that leads out of " DH_SYSCONFIG_DIR);
+                return refuse(reterr, path, "is a symbolic link that points outside " DH_SYSCONFIG_DIR);
         return 0;
 }
 
@@ -97,7 +97,7 @@ static int check_link(const char *path, const char *target, char **reterr) {
                 bool dots = length == 2 && memcmp(s, "..", 2) == 0;
 
                 if (dots && (down || above-- == 0))
-                        return refuse(reterr, path, "is a symbolic link that leads out of " PACKAGE_TOP "/");
+                        return refuse(reterr, path, "is a symbolic link that points outside " PACKAGE_TOP "/");
                 down = down || !(dots || length == 0 || (length == 1 && *s == '.'));
                 s += length;
                 s += *s == '/';
@@ -179,7 +179,7 @@ static int check_parents(const PackageEntry *e, const PackageEntry **sorted, siz
                 parent[slash - e->path] = '\0';
                 found = bsearch(parent, sorted, n, sizeof(*sorted), compare_path);
                 if (found && archive_entry_filetype((*found)->metadata) != AE_IFDIR)
-                        return refuse(reterr, e->path, "lies below an entry that is not a directory");
+                        return refuse(reterr, e->path, "is below an entry that is not a directory");
         }
 
         return 0;
@@ -197,7 +197,7 @@ int package_check_tree(const PackageArchive *p, char **reterr) {
 
         for (size_t i = 0; i < p->n; i++) {
                 if (i > 0 && streq(sorted[i]->path, sorted[i - 1]->path))
-                        return refuse(reterr, sorted[i]->path, "is there twice");
+                        return refuse(reterr, sorted[i]->path, "appears twice");
                 r = check_parents(sorted[i], sorted, p->n, reterr);
                 if (r < 0)
                         return r;

@@ -81,7 +81,7 @@ static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, char **
         if (*cluster && (!streq(info->cluster_id, c->initial_cluster_token) ||
                          (!begins_with(*cluster, c->initial_cluster) && !begins_with(c->initial_cluster, *cluster))))
                 return fail(reterr, -EBADMSG,
-                            "initial-cluster or its token differs from that of another config.yaml in it");
+                            "initial-cluster or its token differs from that of another config.yaml in the package");
         if (*cluster && begins_with(*cluster, c->initial_cluster))
                 return 0;
 
@@ -159,8 +159,8 @@ static int check_client_links(const PackageArchive *p, char **reterr) {
         for (const PackageEntry *e = p->entries; any_absolute && e < p->entries + p->n; e++)
                 if (package_client_file(e) && archive_entry_symlink(e->metadata) && !is_absolute_link(e) &&
                     !package_entry_follow(p, e))
-                        return fail(reterr, -EBADMSG, "entry '%s' is a symbolic link to no file of the package",
-                                    e->path);
+                        return fail(reterr, -EBADMSG,
+                                    "entry '%s' is a symbolic link to a file that is not in the package", e->path);
         return 0;
 }
 
@@ -222,7 +222,7 @@ static int read_password(int client_fd, const char *user, char buffer[static PAS
                 return fail(reterr, -errno, "the password of '%s' cannot be read: %s", user, strerror(errno));
         if (n == 0 || n > (ssize_t) PASSWORD_SIZE_MAX)
                 return fail(reterr, n == 0 ? -ENODATA : -EFBIG,
-                            "the password of '%s' is empty or larger than %u bytes; put the right one there", user,
+                            "the password of '%s' is empty or larger than %u bytes; correct that file", user,
                             PASSWORD_SIZE_MAX);
 
         *ret_size = (size_t) n;

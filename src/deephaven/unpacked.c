@@ -46,14 +46,14 @@ static const char *difference(const Clients *c, const char *name, const PackageE
         if (fd < 0 && errno == ENOENT && !is_password(name))
                 return NULL;
         if (fd < 0)
-                return errno == ENOENT ? "is not there" : "cannot be read";
+                return errno == ENOENT ? "does not exist" : "cannot be read";
         if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
-                return "is no regular file";
+                return "is not a regular file";
         if (!is_password(name))
                 return st.st_size == 0 && e->size > 0 ? "is empty" : NULL;
         if ((size_t) st.st_size != e->size || digest_bytes(e->data, e->size, wanted) < 0 ||
             digest_fd(fd, e->size, found) < 0 || !streq(wanted, found))
-                return "is not the one of the package";
+                return "differs from the file in the package";
         return NULL;
 }
 
@@ -99,11 +99,11 @@ int unpacked_check_clients(const char *package, const char *client_dir, char ***
                 return r;
         c.fd = fd = open(client_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         if (fd < 0)
-                return add_problem(list, client_dir, errno == ENOENT ? "is not there" : "cannot be read");
+                return add_problem(list, client_dir, errno == ENOENT ? "does not exist" : "cannot be read");
         for (size_t i = 0; i < p->n && r >= 0; i++)
                 r = check_client(&c, p->entries + i);
         if (r >= 0 && c.packed > 0 && c.unpacked == 0)
-                r = add_problem(list, client_dir, "has no client of the package");
+                r = add_problem(list, client_dir, "contains none of the package's clients");
         return r;
 }
 
@@ -122,7 +122,7 @@ static int check_access(const char *path, uid_t uid, mode_t bit, char ***list) {
         struct stat st;
 
         if (stat(path, &st) < 0)
-                return add_problem(list, path, errno == ENOENT ? "is not there" : "cannot be examined");
+                return add_problem(list, path, errno == ENOENT ? "does not exist" : "cannot be examined");
         return may(path, &st, uid, bit) ? 1
                                         : add_problem(list, path, "cannot be read by etcd: its owner or mode is wrong");
 }

@@ -22,10 +22,9 @@ int vendor_scripts_check(char **reterr) {
                         r = root_owned_check(trees[i], &why);
         if (r >= 0)
                 return 0;
-        return fail(
-                reterr, r,
-                "%s, and the vendor's scripts run as root. Give it to root, and all below %s, %s and %s (chown root:, "
-                "chmod go-w), or accept it with WritableByOthers=yes in the section [scripts] of "
-                "/etc/dhetcd/dhetcd.conf",
-                error_text(why, r), DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR);
+        return fail(reterr, r,
+                    "%s, and the vendor's scripts run as root. Make it and everything below %s, %s and %s writable "
+                    "only by root (chown root:, chmod go-w), or accept the risk with WritableByOthers=yes in the "
+                    "section [scripts] of /etc/dhetcd/dhetcd.conf",
+                    error_text(why, r), DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR);
 }

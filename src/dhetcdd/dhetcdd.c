@@ -42,8 +42,8 @@ static int on_name(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
                 host_prune(d->host, NULL);
                 return 0;
         }
-        fprintf(stderr, "The name %s on the system bus is not to be had: %s\n", DHETCD_SERVICE,
-                e ? e->message ?: e->name : "another process has it");
+        fprintf(stderr, "The name %s cannot be acquired on the system bus: %s\n", DHETCD_SERVICE,
+                e ? e->message ?: e->name : "another process owns it");
         return sd_event_exit(d->event, -EEXIST);
 }
 
@@ -136,10 +136,10 @@ int main(int argc, char **argv) {
         r = sd_event_loop(d.event);
         (void) sd_notify(0, "STOPPING=1");
         if (r < 0) {
-                fprintf(stderr, "dhetcdd ends early: %s\n", strerror(-r));
+                fprintf(stderr, "dhetcdd is exiting: %s\n", strerror(-r));
                 return EXIT_FAILURE;
         }
         if (r != EXIT_SUCCESS && sd_bus_is_open(d.bus) <= 0)
-                fprintf(stderr, "dhetcdd ends early: the system bus closed the connection\n");
+                fprintf(stderr, "dhetcdd is exiting: the system bus closed the connection\n");
         return r;
 }

@@ -131,12 +131,12 @@ int job_from_json(const json_t *v, Job **ret, char **reterr) {
         j->state = job_state_from_string(json_string_value(json_object_get(v, "state")));
         j->kind = job_kind_from_string(json_string_value(json_object_get(v, "kind")));
         if (j->kind < 0)
-                return fail(reterr, -EBADMSG, "its kind is not known to this version");
+                return fail(reterr, -EBADMSG, "its kind is unknown to this version of dhetcd");
         if (!job_id_is_valid(id) || !json_is_object(options) || j->state < 0)
-                return fail(reterr, -EBADMSG, "it lacks a job id, a state or options");
+                return fail(reterr, -EBADMSG, "it lacks a job ID, a state or options");
         r = job_nodes_from_json(json_object_get(v, "nodes"), &j->nodes);
         if (r < 0)
-                return fail(reterr, r, "its nodes are no list of 1 to %u addresses", JOB_NODES_MAX);
+                return fail(reterr, r, "its nodes are not a list of 1 to %u addresses", JOB_NODES_MAX);
 
         memcpy(j->id, id, sizeof(j->id));
         j->options = json_incref(options);
@@ -189,7 +189,7 @@ int job_save(const Job *j, const char *jobs_dir, char **reterr) {
                 return -ENOMEM;
         r = mkdir_durable(dir, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", dir, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", dir, strerror(-r));
         FAILPOINT("manager", job_state_to_string(j->state), "before-save");
         r = mark_open(j, dir, true);
         if (r >= 0)
@@ -300,7 +300,7 @@ int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) {
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", path);
         if (!streq(j->id, id))
-                return fail(reterr, -EBADMSG, "%s is of job %s", path, j->id);
+                return fail(reterr, -EBADMSG, "%s belongs to job %s", path, j->id);
         *ret = TAKE_PTR(j);
         return 0;
 }

@@ -71,11 +71,11 @@ static void put_result(FILE *f, const Job *j) {
         write_metric_header(f, "dhetcd_last_job_info", "The job that ended last.");
         fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, job_traits(j->kind)->name,
                 job_state_to_string(j->state));
-        write_metric_header(f, "dhetcd_last_job_success", "Whether it succeeded.");
+        write_metric_header(f, "dhetcd_last_job_success", "Whether the last job succeeded.");
         fprintf(f, "dhetcd_last_job_success %d\n", j->state == JOB_SUCCEEDED);
-        write_metric_header(f, "dhetcd_last_job_end_timestamp_seconds", "When it ended.");
+        write_metric_header(f, "dhetcd_last_job_end_timestamp_seconds", "When the last job ended.");
         fprintf(f, "dhetcd_last_job_end_timestamp_seconds %.3f\n", (double) j->ended_usec / USEC_PER_SEC);
-        write_metric_header(f, "dhetcd_last_job_duration_seconds", "From its request to its end.");
+        write_metric_header(f, "dhetcd_last_job_duration_seconds", "Time from the request of the last job to its end.");
         fprintf(f, "dhetcd_last_job_duration_seconds %.3f\n",
                 j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
 }
@@ -103,7 +103,7 @@ static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
         if (!dir)
                 return -ENOMEM;
         count_steps(dir, &s);
-        write_metric_header(f, "dhetcd_last_job_steps", "Its steps, by what became of them.");
+        write_metric_header(f, "dhetcd_last_job_steps", "Steps of the last job, by their result.");
         fprintf(f,
                 "dhetcd_last_job_steps{result=\"done\"} %zu\n"
                 "dhetcd_last_job_steps{result=\"undone\"} %zu\n"

@@ -38,7 +38,7 @@ static json_t *job_of_other_host(const char *id) {
         job = json_pack("{ss s[] s{} sI sI ss so ss}", "job", id, "nodes", "options", "queued_usec",
                         (json_int_t) lock.since_usec, "ended_usec", json_get_integer(outcome, "time_usec", 0), "state",
                         locked ? "locked" : json_get_string(outcome, "outcome") ?: "unknown", "text",
-                        json_sprintf("a job of %s; see there: dhetcd show %s", name ?: host, id), "host", host);
+                        json_sprintf("a job of %s; on that host, see: dhetcd show %s", name ?: host, id), "host", host);
         if (job && plan && json_object_update(job, json_object_get(plan, "job")) < 0)
                 return NULL;
         return TAKE_PTR(job);

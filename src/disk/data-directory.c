@@ -69,15 +69,16 @@ static int resolve_data_paths(const char *path, const char *tag, Paths *ret, cha
         if (r < 0)
                 return r;
         if (path_exists(real) == 0 && lstat(path, &st) >= 0 && S_ISLNK(st.st_mode))
-                return fail(reterr, -ENOENT, "the data directory %s is a symbolic link to %s, which is not there", path,
-                            real);
+                return fail(reterr, -ENOENT, "the data directory %s is a symbolic link to %s, which does not exist",
+                            path, real);
 
         ret->data = data_directory_movable(real);
         if (!ret->data)
                 return -ENOMEM;
         ret->inner = !streq(ret->data, real);
         if (ret->inner && lstat(ret->data, &st) >= 0 && S_ISLNK(st.st_mode))
-                return fail(reterr, -EPERM, "%s is a symbolic link; put the folder itself there", ret->data);
+                return fail(reterr, -EPERM, "%s is a symbolic link; replace the link with the folder itself",
+                            ret->data);
 
         ret->aside = data_directory_aside(ret->data, tag ?: "");
         return ret->aside ? 0 : -ENOMEM;
@@ -143,7 +144,7 @@ static int make_empty_like(const char *path, const char *like, char **reterr) {
                 return fail(reterr, -errno, "%s cannot be examined: %s", like, strerror(errno));
         r = untrusted_path_make(path, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", path, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", path, strerror(-r));
 
         fd = untrusted_path_open(path);
         if (fd < 0)
@@ -174,8 +175,8 @@ static int move(const char *from, const char *to, char **reterr) {
 
         if (r == -EBUSY || r == -EXDEV)
                 return fail(reterr, r,
-                            "%s cannot be renamed, it is a mount point; move what is in it to a directory beside it by "
-                            "hand",
+                            "%s cannot be renamed because it is a mount point; move its contents to a directory beside "
+                            "it by hand",
                             from);
         return r < 0 ? fail(reterr, r, "%s cannot be renamed to %s: %s", from, to, strerror(-r)) : 0;
 }
@@ -232,7 +233,7 @@ static int failed_paths(const Paths *paths, char **ret_last, char **ret_free, ch
                 last = TAKE_PTR(candidate);
         }
 
-        return fail(reterr, -EEXIST, "%s-failed and %u others like it are there; remove the old ones by hand",
+        return fail(reterr, -EEXIST, "%s-failed and %u similar directories exist; remove the old ones by hand",
                     paths->aside, FAILED_MAX - 1);
 }
 
@@ -314,8 +315,8 @@ int data_directory_move_back(const char *path, const char *tag, DataDirectorySta
         if (was == DATA_DIRECTORY_EMPTY)
                 return make_empty(&paths, now, reterr);
         return fail(reterr, -ENOENT,
-                    "%s was in use, is not any more, and %s is not there; find its contents with \"ls -d %s*\"",
-                    paths.data, paths.aside, paths.data);
+                    "%s had data that is now gone, and %s does not exist; find the data with \"ls -d %s*\"", paths.data,
+                    paths.aside, paths.data);
 }
 
 int data_directory_make_empty(const char *path, const char *tag, char **reterr) {

@@ -53,12 +53,13 @@ static int staging_open(const char *path, Staging *ret, char **reterr) {
         if (r >= 0 && mkdirat(ret->parent, STAGING, 0700) < 0)
                 r = -errno;
         if (r < 0)
-                return fail(reterr, r, "%s/" STAGING " cannot be made: %s", parent, strerror(-r));
+                return fail(reterr, r, "%s/" STAGING " cannot be created: %s", parent, strerror(-r));
         ret->fd = openat(ret->parent, STAGING, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
         if (ret->fd < 0 || fstat(ret->fd, &st) < 0)
                 return fail(reterr, -errno, "%s/" STAGING " cannot be opened: %s", parent, strerror(errno));
         if (st.st_uid != geteuid() || (st.st_mode & 0777) != 0700)
-                return fail(reterr, -EPERM, "%s/" STAGING " was exchanged by somebody; see: ls -la %s", parent, parent);
+                return fail(reterr, -EPERM, "%s/" STAGING " was replaced by another process; see: ls -la %s", parent,
+                            parent);
         return 0;
 }
 
@@ -67,7 +68,7 @@ static int staging_finish(const Staging *s, const char *path, char **reterr) {
         struct stat st;
 
         if (fstatat(s->fd, MADE, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISDIR(st.st_mode))
-                return fail(reterr, -ENOTDIR, "what was made for %s is no directory", path);
+                return fail(reterr, -ENOTDIR, "the data that was prepared for %s is not a directory", path);
         if (syncfs(s->fd) < 0)
                 return fail(reterr, -errno, "%s cannot be written to the disk: %s", path, strerror(errno));
         if (renameat(s->fd, MADE, s->parent, s->name) < 0)
@@ -207,7 +208,7 @@ int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, cha
         if (r < 0)
                 return r;
         r = give_all(uid, gid);
-        return r < 0 ? fail(reterr, r, "the owner of what is in %s cannot be set: %s", path, strerror(-r))
+        return r < 0 ? fail(reterr, r, "the owner of the files in %s cannot be set: %s", path, strerror(-r))
                      : staging_finish(&s, path, reterr);
 }
 

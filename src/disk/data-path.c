@@ -39,14 +39,13 @@ int data_path_find(const char *path, const char *elsewhere, char **ret, char **r
         if (r < 0)
                 return r;
         if (is_of_system(path) || (!is_below(path, DH_ETCD_DATA_ROOT) && !(elsewhere && is_below(path, elsewhere))))
-                return fail(
-                        reterr, -EPERM,
-                        "the data directory '%s' is not below " DH_ETCD_DATA_ROOT
-                        "; if it is to be there, name the directory above it as DataDirectory= in the section [etcd] "
-                        "of /etc/dhetcd/dhetcd.conf",
-                        SHORT(path));
+                return fail(reterr, -EPERM,
+                            "the data directory '%s' is not below " DH_ETCD_DATA_ROOT
+                            "; if that is intended, set DataDirectory= to its parent directory in the section [etcd] "
+                            "of /etc/dhetcd/dhetcd.conf",
+                            SHORT(path));
         if (is_of_system(p.path))
-                return fail(reterr, -EINVAL, "the data directory '%s' leads to '%s'", SHORT(path), SHORT(p.path));
+                return fail(reterr, -EINVAL, "the data directory '%s' resolves to '%s'", SHORT(path), SHORT(p.path));
         *ret = strdup(p.path);
         return *ret ? 0 : -ENOMEM;
 }
@@ -71,7 +70,7 @@ int data_path_check_writable(const char *path, char **reterr) {
         if (access(above, W_OK) >= 0)
                 return 0;
         return fail(reterr, -errno,
-                    "%s cannot be written: %s; let dhetcdd write there: systemctl edit dhetcdd, with [Service] and "
+                    "%s cannot be written: %s; to allow it, run \"systemctl edit dhetcdd\", and add [Service] and "
                     "ReadWritePaths=%s",
                     above, strerror(errno), above);
 }

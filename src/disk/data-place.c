@@ -30,12 +30,12 @@ int data_place_find(const char *path, DataPlace *ret, char **reterr) {
         int r;
 
         if (!is_plain_path(path))
-                return fail(reterr, -EINVAL, "the data directory '%s' is no plain absolute path", SHORT(path));
+                return fail(reterr, -EINVAL, "the data directory '%s' is not a normalized absolute path", SHORT(path));
         r = untrusted_path_resolve(path, &real, reterr);
         if (r < 0)
                 return r;
         if (!is_plain_path(real))
-                return fail(reterr, -EINVAL, "the data directory '%s' leads to '%s'", SHORT(path), SHORT(real));
+                return fail(reterr, -EINVAL, "the data directory '%s' resolves to '%s'", SHORT(path), SHORT(real));
 
         slash = strrchr(real, '/');
         strcpy(ret->path, real);
@@ -137,7 +137,7 @@ int data_place_restore(const json_t *was, char **reterr) {
                 return remove_empty(&p, reterr);
         r = untrusted_path_make(p.path, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", p.path, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", p.path, strerror(-r));
         r = restore_owner(p.path, json_object_get(was, "owner"), reterr);
         return r < 0 ? r : 1;
 }
@@ -179,7 +179,7 @@ static char *owner_difference(const json_t *was, const json_t *is) {
 
         if (json_equal(json_object_get(was, "owner"), json_object_get(is, "owner")))
                 return NULL;
-        return format("%s belonged to %s and belongs to %s", json_get_string(was, "path"), before ?: "", now ?: "");
+        return format("%s belonged to %s and now belongs to %s", json_get_string(was, "path"), before ?: "", now ?: "");
 }
 
 char *data_place_difference(const json_t *was) {
@@ -188,14 +188,13 @@ char *data_place_difference(const json_t *was) {
         _cleanup_json_ json_t *is = data_place_inspect(path, parent);
 
         if (!is)
-                return format("%s cannot be examined any more", path);
+                return format("%s can no longer be examined", path);
         if (state_in(was) == state_in(is))
                 return owner_difference(was, is);
         if (parent && state_in(was) == DATA_DIRECTORY_ABSENT && holds_only_what_was_moved_aside(path))
                 return NULL;
         if (parent)
-                return format("%s %s there and is %s", path, state_in(was) == DATA_DIRECTORY_ABSENT ? "was not" : "was",
-                              state_in(is) == DATA_DIRECTORY_ABSENT ? "not any more" : "now");
-        return format("%s was %s and is %s", path, data_directory_state_to_string(state_in(was)),
+                return format("%s %s", path, state_in(is) == DATA_DIRECTORY_ABSENT ? "no longer exists" : "is new");
+        return format("%s was %s and is now %s", path, data_directory_state_to_string(state_in(was)),
                       data_directory_state_to_string(state_in(is)));
 }

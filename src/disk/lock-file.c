@@ -27,12 +27,12 @@ int host_lock_read(HostLock *ret, char **reterr) {
         coordinator = json_get_string(json, "coordinator");
         if (job && !coordinator && json_get_string(json, "holder"))
                 return fail(reterr, -EBADMSG,
-                            "this host is locked by job %s of %s, which only dhetcd 0.1.0 can end; see there: dhetcd "
-                            "show %s",
+                            "this host is locked by job %s of %s, which only dhetcd 0.1.0 can end; on that host, see: "
+                            "dhetcd show %s",
                             job, json_get_string(json, "holder"), job);
         if (!job || !coordinator)
                 return fail(reterr, -EBADMSG,
-                            "%s is damaged; if no job runs (see \"dhetcd list\" on all hosts), remove it",
+                            "%s is damaged; if no job is running (see \"dhetcd list\" on all hosts), remove it",
                             HOST_LOCK_PATH);
         *ret = (HostLock){ .job = strdup(job),
                            .coordinator = strdup(coordinator),

@@ -69,13 +69,15 @@ static int check_program(const char *const *directories, const char *path, bool 
         if (minor == 0)
                 return 0;
         if (is_etcdctl && minor > ETCDCTL_MINOR_MAX)
-                return fail(reterr, -EOPNOTSUPP, "%s is of etcd 3.%d, where only etcdutl restores", path, minor);
+                return fail(reterr, -EOPNOTSUPP, "%s is from etcd 3.%d, in which only etcdutl can restore", path,
+                            minor);
 
         etcd = etcd_minor_version(directories, minor);
         if (etcd < 0)
                 return etcd;
         if (etcd > 0 && etcd != minor)
-                return fail(reterr, -EOPNOTSUPP, "%s is of etcd 3.%d, and this host has etcd 3.%d", path, minor, etcd);
+                return fail(reterr, -EOPNOTSUPP, "%s is from etcd 3.%d, but this host has etcd 3.%d", path, minor,
+                            etcd);
         return 0;
 }
 

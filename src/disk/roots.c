@@ -126,8 +126,8 @@ static void add_obstacle(json_t *list, const char *path) {
 
 /* A new CA is added to what config.yaml trusts, but not to a file that is root's own. */
 static void check_ca_file(json_t *list, char *const *roots, const char *file) {
-        static const char text[] = "%s, which %s trusts, is root's, and a new CA could not be added to it. Copy it to "
-                                   "%s, and name the copy there";
+        static const char text[] = "%s, which %s trusts, is owned by root, and a new CA could not be added to it. Copy "
+                                   "it to %s, and configure that copy instead";
         _cleanup_free_ char *real = file ? realpath(file, NULL) : NULL;
 
         add_obstacle(list, file);
@@ -161,7 +161,7 @@ json_t *host_obstacles(void) {
         json_t *list = json_array();
 
         if (host_roots(&roots, &why) < 0)
-                (void) json_array_append_new(list, json_string(why ?: "no memory"));
+                (void) json_array_append_new(list, json_string(why ?: "out of memory"));
         add_obstacle(list, DH_ETCD_CONFIG);
         if (access(DH_ETCD_CONFIG, F_OK) < 0) /* a new node, which gets the unit, too */
                 add_obstacle(list, host_unit_files[0]);

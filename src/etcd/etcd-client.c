@@ -25,11 +25,11 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr)
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
 
         if ((options->user && !options->password) || !options->cert_file != !options->key_file)
-                return fail(reterr, -EINVAL, "etcd: a user needs a password, and a client certificate its key");
+                return fail(reterr, -EINVAL, "etcd: a user needs a password, and a client certificate needs its key");
         if (options->user && options->unverified)
-                return fail(reterr, -EINVAL, "etcd: a password is sent only to a server that is verified");
+                return fail(reterr, -EINVAL, "etcd: a password is sent only to a verified server");
         if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-                return fail(reterr, -ENOMEM, "etcd: libcurl cannot be initialised");
+                return fail(reterr, -ENOMEM, "etcd: libcurl cannot be initialized");
 
         c = calloc(1, sizeof(*c));
         if (!c) {
@@ -114,7 +114,8 @@ int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char 
                 }
 
         if (host_from_url(url, host, &port) < 0)
-                return fail(reterr, -EINVAL, "etcd: '%s' is no endpoint; it must be https://HOST:PORT", SHORT(url));
+                return fail(reterr, -EINVAL, "etcd: '%s' is not a valid endpoint; it must be https://HOST:PORT",
+                            SHORT(url));
         if (c->n_channels == ELEMENTSOF(c->channels))
                 etcd_client_disconnect(c);
         r = grpc_channel_new(url, &tls, ret);

@@ -158,7 +158,7 @@ static int answers_as(EtcdClient *c, const char *url, uint64_t id, uint64_t dead
 
         if (r < 0 || id == 0 || other == id)
                 return r;
-        return fail(reterr, -EHOSTUNREACH, "%s: member %" PRIx64 " answers there, not %" PRIx64, url, other, id);
+        return fail(reterr, -EHOSTUNREACH, "%s: member %" PRIx64 " answers at this URL, not %" PRIx64, url, other, id);
 }
 
 static bool is_silence(int error) {

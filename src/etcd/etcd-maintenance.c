@@ -55,7 +55,7 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
                 return r;
         if (!answer->header || answer->db_size < 0 || answer->db_size_in_use < 0 || !*answer->version ||
             !etcd_text_ok(answer->version, sizeof(s.version) - 1) || strchr(answer->version, ' '))
-                return etcd_malformed(endpoint, q.method, "a status that makes no sense", reterr);
+                return etcd_malformed(endpoint, q.method, "an invalid status", reterr);
 
         s = (EtcdStatus){
                 .cluster_id = answer->header->cluster_id,
@@ -284,7 +284,7 @@ int etcd_put_and_read(EtcdClient *c, const char *endpoint, const char *key, cons
         if (r < 0)
                 return r;
         if (answer->n_kvs != 1 || !binary_is(answer->kvs[0]->key, key) || !binary_is(answer->kvs[0]->value, value))
-                return fail(reterr, -EREMOTEIO, "Range at %s: '%s' does not give back what was just written to it",
+                return fail(reterr, -EREMOTEIO, "Range at %s: '%s' does not have the value that was just written",
                             endpoint, key);
         return 0;
 }
@@ -391,7 +391,7 @@ static int find_metric(const char *text, const char *endpoint, const char *name,
                         return 0;
                 }
         }
-        return fail(reterr, -ENODATA, "/metrics at %s: no %s there", endpoint, name);
+        return fail(reterr, -ENODATA, "/metrics at %s: %s was not found", endpoint, name);
 }
 
 /* A gauge that is 0 or 1. */

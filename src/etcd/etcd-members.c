@@ -127,7 +127,7 @@ int etcd_member_list(EtcdClient *c, const char *endpoint, bool linearizable, uin
                 return r;
         r = copy_members(answer, ret);
         if (r == -EPROTO)
-                return etcd_malformed(endpoint, q.method, "a member list that makes no sense", reterr);
+                return etcd_malformed(endpoint, q.method, "an invalid member list", reterr);
         return r;
 }
 
@@ -152,8 +152,7 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
         /* A member's ID is made of its URL and the time in seconds, and no ID is ever taken twice. */
         if (r == -ENOENT)
                 return fail(reterr, -EHOSTDOWN,
-                            "MemberAdd at %s: a member with the URL %s was removed within this second; try again in "
-                            "the next",
+                            "MemberAdd at %s: a member with the URL %s was removed less than a second ago; try again",
                             endpoint, peer_url);
         if (r < 0)
                 return r;

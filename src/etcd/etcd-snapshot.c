@@ -58,14 +58,15 @@ static int download(EtcdClient *c, const char *endpoint, const char *path, uint6
                 return fail(reterr, d->write_error, "Snapshot at %s: cannot write '%s': %s", endpoint, path,
                             strerror(-d->write_error));
         if (d->stopped < 0)
-                return fail(reterr, d->stopped, "Snapshot at %s: given up after %" PRIu64 " bytes: %s", endpoint,
+                return fail(reterr, d->stopped, "Snapshot at %s: failed after %" PRIu64 " bytes: %s", endpoint,
                             d->sink.bytes, strerror(-d->stopped));
         if (r < 0)
                 return r;
 
         r = snapshot_sink_verify(&d->sink, ret->sha256);
         if (r == -EBADMSG)
-                return fail(reterr, r, "Snapshot at %s: %" PRIu64 " bytes came, but their SHA-256 is missing or wrong",
+                return fail(reterr, r,
+                            "Snapshot at %s: received %" PRIu64 " bytes, but their SHA-256 is missing or wrong",
                             endpoint, d->sink.bytes);
         ret->bytes = d->sink.bytes;
         return r;
@@ -83,7 +84,7 @@ int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_
                 return -ENAMETOOLONG;
         fd = mkostemp(temporary, O_CLOEXEC); /* mode 0600 */
         if (fd < 0)
-                return fail(reterr, -errno, "Snapshot: cannot make '%s': %m", temporary);
+                return fail(reterr, -errno, "Snapshot: cannot create '%s': %m", temporary);
         (void) flock(fd, LOCK_EX); /* that it is no leftover yet: fs.h */
 
         r = snapshot_sink_init(&d.sink, fd);
@@ -93,7 +94,7 @@ int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_
         if (r >= 0) {
                 r = rename_durable(temporary, path);
                 if (r < 0)
-                        r = fail(reterr, r, "Snapshot: cannot make '%s': %s", path, strerror(-r));
+                        r = fail(reterr, r, "Snapshot: cannot create '%s': %s", path, strerror(-r));
         }
         if (r < 0) {
                 (void) unlink(temporary);

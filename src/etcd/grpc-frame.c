@@ -110,6 +110,6 @@ int grpc_frames_feed(GrpcFrames *f, const void *data, size_t size) {
 int grpc_frames_end(GrpcFrames *f) {
         if (f->prefix_used == 0)
                 return 0;
-        f->why = "a message that ends in the middle";
+        f->why = "a truncated message";
         return -EPROTO;
 }

@@ -238,8 +238,8 @@ static int prepare(GrpcChannel *ch, Transfer *t, char **reterr) {
         if (code == CURLE_OUT_OF_MEMORY)
                 return -ENOMEM;
         if (code != CURLE_OK)
-                return fail(reterr, -EOPNOTSUPP, "%s at %s: libcurl lacks what is needed (%s)", t->what, ch->endpoint,
-                            curl_easy_strerror(code));
+                return fail(reterr, -EOPNOTSUPP, "%s at %s: libcurl lacks a required feature (%s)", t->what,
+                            ch->endpoint, curl_easy_strerror(code));
         ch->error[0] = '\0';
         return 0;
 }
@@ -388,7 +388,7 @@ static int explain_curl(GrpcChannel *ch, const Transfer *t, CURLcode code, char 
 
 static int explain_transfer_failure(GrpcChannel *ch, const Transfer *t, int error, char **reterr) {
         if (error == -ETIMEDOUT)
-                return fail(reterr, error, "%s at %s: no answer in time", t->what, ch->endpoint);
+                return fail(reterr, error, "%s at %s: timed out", t->what, ch->endpoint);
         if (error == -ECANCELED)
                 return fail(reterr, error, "%s at %s: canceled", t->what, ch->endpoint);
         return fail(reterr, error, "%s at %s: %s", t->what, ch->endpoint, strerror(-error));

@@ -53,7 +53,7 @@ static int open_call_bus(Call *c, char **reterr) {
         if (r >= 0)
                 r = sd_bus_attach_event(c->bus, event, SD_EVENT_PRIORITY_NORMAL);
         if (r < 0)
-                return fail(reterr, r, "the system bus cannot be reached: %s", strerror(-r));
+                return fail(reterr, r, "the system bus is unreachable: %s", strerror(-r));
         TAKE_PTR(event); /* it ends with the bus */
         return 0;
 }
@@ -63,7 +63,7 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
         int r;
 
         if (!method)
-                return fail(reterr, -ENOSYS, "there is no method %s", c->method);
+                return fail(reterr, -ENOSYS, "unknown method %s", c->method);
 
         r = host_request_read(c->method, c->json, &c->request, reterr);
         if (r < 0)

@@ -25,7 +25,7 @@ int call_note(const Call *c, const char *kind, const json_t *note, char **reterr
         if (r >= 0)
                 r = path_exists(path);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", dir, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", dir, strerror(-r));
         return r > 0 ? 0 : json_file_write(path, note, reterr);
 }
 

@@ -181,8 +181,8 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
         int r = json_file_read(files->result, &result, reterr);
 
         if (r == -ENOENT)
-                return fail(reterr, -EIO, "the call ended without an answer: %s; see there: journalctl -u %s", how,
-                            unit);
+                return fail(reterr, -EIO, "the call ended without an answer: %s; on that host, see: journalctl -u %s",
+                            how, unit);
         if (r < 0)
                 return r;
         return method_answer(result, ret, reterr);
@@ -242,7 +242,7 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
                 _cleanup_free_ char *why = NULL;
 
                 (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, &why) < 0);
-                r = read_result(files, unit, why ?: "the end of its unit was not seen", ret, reterr);
+                r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
                 return r < 0 ? r : 1;
         }
         /* That something runs, or does not, may not last. */
@@ -257,7 +257,7 @@ static int make_folder(const Call *c, char **reterr) {
         _cleanup_free_ char *folder = format("%s/" CALLS_FOLDER, c->dir);
         int r = folder ? mkdir_durable(folder, 0700) : -ENOMEM;
 
-        return r < 0 ? fail(reterr, r, "%s cannot be made: %s", folder ?: "a folder", strerror(-r)) : 0;
+        return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder ?: "a folder", strerror(-r)) : 0;
 }
 
 int call_run_unit(const Call *c, json_t **ret, char **reterr) {

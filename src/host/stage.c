@@ -98,15 +98,16 @@ static int find_copy(const Stage *s, const char *path, LinkOwner *owner, char **
         int r = path[0] == '/' ? resolve_staged_path(s, path, owner, &real) : -EINVAL;
 
         if (r < 0)
-                return fail(reterr, r, "'%s' cannot be followed: %s", SHORT(path), strerror(-r));
+                return fail(reterr, r, "'%s' cannot be resolved: %s", SHORT(path), strerror(-r));
         if (!strv_covers(s->roots, real))
-                return fail(reterr, -EXDEV, "%s leads out of %s and %s, and only there a job changes files", path,
+                return fail(reterr, -EXDEV,
+                            "%s points outside %s and %s, the only directories in which a job changes files", path,
                             DH_ETCD_DIR, DH_SYSCONFIG_DIR);
         copy = format("%s%s", s->copies, real);
         if (!copy)
                 return -ENOMEM;
         if (path_exists(copy) <= 0)
-                return fail(reterr, -ENOENT, "%s is not there", path);
+                return fail(reterr, -ENOENT, "%s does not exist", path);
         *ret = TAKE_PTR(copy);
         return 0;
 }
@@ -128,7 +129,8 @@ int stage_path_of_account(const Stage *s, const char *path, char **ret, char **r
                 return fail(reterr, -errno, "%s cannot be examined: %s", path, strerror(errno));
         if (owner.several || (owner.uid != 0 && owner.uid != st.st_uid))
                 return fail(reterr, -EPERM,
-                            "%s leads to another user's file, by a symbolic link that root did not make", path);
+                            "%s points to another user's file, through a symbolic link that is not owned by root",
+                            path);
         *ret = TAKE_PTR(copy);
         return 0;
 }
@@ -142,7 +144,7 @@ int stage_path_below(const Stage *s, const char *dir, const char *path, char **r
         if (r < 0)
                 return r;
         if (strncmp(copy, top, strlen(top)) != 0 || copy[strlen(top)] != '/')
-                return fail(reterr, -EXDEV, "%s leads out of %s", path, dir);
+                return fail(reterr, -EXDEV, "%s points outside %s", path, dir);
         *ret = TAKE_PTR(copy);
         return 0;
 }
@@ -156,7 +158,7 @@ int stage_reset(const Stage *s, const char *path, char **reterr) {
         if (r == -ENOENT || r == -EXDEV)
                 return 0;
         if (r < 0)
-                return fail(reterr, r, "%s cannot be followed: %s", SHORT(path), strerror(-r));
+                return fail(reterr, r, "%s cannot be resolved: %s", SHORT(path), strerror(-r));
 
         parent = strndup(copy, (size_t) (strrchr(copy, '/') - copy));
         if (!parent)
@@ -245,8 +247,8 @@ static bool is_made(const Stage *s) {
 
 void stage_log_kept(const Call *c, char *const *kept) {
         STRV_FOREACH (path, kept)
-                call_event(c, EVENT_WARNING, LOG_WARNING,
-                           "%s was changed by somebody else meanwhile, and stays as it is", *path);
+                call_event(c, EVENT_FILE_KEPT, LOG_WARNING,
+                           "%s was changed by somebody else during the job, and keeps that change", *path);
 }
 
 /* An account that writes to its own files all the time cannot keep a job from its end: what the cluster needs of them

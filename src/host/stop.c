@@ -28,8 +28,7 @@ static int list_units(const Call *c, char ***ret, char **reterr) {
                                                   NULL, NULL, NULL)) > 0)
                 if (!streq(unit, own))
                         r = strv_append(ret, unit);
-        return r < 0 ? fail(reterr, r, "systemd cannot be asked what still runs: %s", error.message ?: strerror(-r))
-                     : 0;
+        return r < 0 ? fail(reterr, r, "the running units cannot be listed: %s", error.message ?: strerror(-r)) : 0;
 }
 
 /* One that ends may have begun another just then. */
@@ -45,9 +44,9 @@ int stop_calls(const Call *c, char **reterr) {
 
                         r = unit_run_verb(c->bus, "StopUnit", *unit, STOP_TIMEOUT, &why);
                         if (r < 0 && r != -ENOENT)
-                                return fail(reterr, r, "%s still runs and cannot be stopped: %s", *unit,
+                                return fail(reterr, r, "%s is still running and cannot be stopped: %s", *unit,
                                             error_text(why, r));
                 }
         }
-        return fail(reterr, -EBUSY, "calls of job %s begin again and again on this host", c->job);
+        return fail(reterr, -EBUSY, "new calls of job %s keep starting on this host", c->job);
 }

@@ -88,7 +88,7 @@ static json_t *forecast_step(Work *w, size_t i) {
         StepForecast f = {};
 
         if (w->present && !s->abandon)
-                f = (StepForecast){ .skipped = true, .why = "the nodes are members of the cluster already" };
+                f = (StepForecast){ .skipped = true, .why = "the nodes are already members of the cluster" };
         else if (w->needless && i > 0)
                 f = (StepForecast){ .skipped = true, .why = w->needless };
         else if (s->foresee)
@@ -108,7 +108,7 @@ static void announce_early_election(Work *w, const json_t *steps) {
         for (size_t i = 0; i < json_array_size(steps); i++)
                 restarts = restarts || json_array_size(json_object_get(json_array_get(steps, i), "restarts")) > 0;
         if (restarts && w->config->early_election && work_members(w) == 1)
-                work_event(w, EVENT_WARNING, LOG_NOTICE, NULL,
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "EarlyElection=yes: from etcd 3.5 on, the only member is told to elect itself when it is "
                            "restarted. That uses etcd's protocol between members, not its public API");
 }
@@ -146,20 +146,20 @@ static const struct {
         const char *text;
 } hazards[] = {
         { V(3, 0, 0), V(3, 4, 24),
-          "etcd promotes a learner that never started, and loses its quorum (fixed in 3.4.24); the learner is asked "
-          "itself right before" },
+          "etcd can promote a learner that never started, and lose its quorum (fixed in 3.4.24); dhetcd queries the "
+          "learner right before the promotion" },
         { V(3, 5, 0), V(3, 5, 7),
-          "etcd promotes a learner that never started, and loses its quorum (fixed in 3.5.7); the learner is asked "
-          "itself right before" },
+          "etcd can promote a learner that never started, and lose its quorum (fixed in 3.5.7); dhetcd queries the "
+          "learner right before the promotion" },
         { V(3, 0, 0), V(3, 5, 0),
           "with authentication on, a promotion that is sent to a follower times out (etcd#20757, never fixed in 3.4); "
-          "it is sent to the leader" },
+          "dhetcd sends it to the leader" },
         { V(3, 5, 0), V(3, 5, 28),
-          "with authentication on, a promotion that is sent to a follower times out (etcd#20757, fixed in 3.5.28); it "
-          "is sent to the leader" },
+          "with authentication on, a promotion that is sent to a follower times out (etcd#20757, fixed in 3.5.28); "
+          "dhetcd sends it to the leader" },
         { V(3, 5, 1), V(3, 5, 20),
-          "promotions are not written to the v3 store (etcd#19557, etcd#20793): an upgrade to 3.6 may refuse to start; "
-          "go to the newest 3.5 first" },
+          "promotions are not written to the v3 store (etcd#19557, etcd#20793), so etcd may not start after an upgrade "
+          "to 3.6; upgrade to the newest 3.5 first" },
 };
 
 void forecast_hazards(const char *version, json_t *list) {

@@ -25,8 +25,8 @@ static void warn(Work *w, const char *fmt, ...) {
 static void warn_of_locks(Work *w) {
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (h->facts.lock.job)
-                        warn(w, "%s is locked by job %s of %s: this one would wait for it", h->address,
-                             h->facts.lock.job, h->facts.lock.coordinator ?: "?");
+                        warn(w, "%s is locked by job %s of %s, so this job would wait", h->address, h->facts.lock.job,
+                             h->facts.lock.coordinator ?: "?");
 }
 
 static void warn_of_version(Work *w, const json_t *cluster) {

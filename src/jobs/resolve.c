@@ -97,7 +97,7 @@ static int take_only(const char *name, char *const *addresses, char ret[static A
         if (!list)
                 return -ENOMEM;
         if (strv_length(addresses) > 1)
-                return fail(reterr, -ENOTUNIQ, "'%s' is ambiguous: it stands for %s. Name the node by its address",
+                return fail(reterr, -ENOTUNIQ, "'%s' is ambiguous: it resolves to %s. Name the node by its address",
                             name, list);
 
         strcpy(ret, addresses[0]);

@@ -27,7 +27,7 @@ static void set_current_step(void *world, const Step *step, unsigned index, unsi
 static int snapshot_before(Work *w, Host *h, char **reterr) {
         int r = snapshot_host(w, h, reterr);
 
-        return r < 0 ? fail_prefix(reterr, r, "no snapshot before \"%s\"", w->step->name) : 0;
+        return r < 0 ? fail_prefix(reterr, r, "the snapshot before \"%s\" failed", w->step->name) : 0;
 }
 
 static bool is_changed(const Work *w, const Host *h) {
@@ -68,7 +68,7 @@ static const struct {
         [TXN_PHASE_UNDO] = { "undo", EVENT_STEP_UNDOING, LOG_NOTICE },
         [TXN_PHASE_UNDONE] = { "undone", EVENT_STEP_UNDONE, LOG_NOTICE },
         [TXN_PHASE_UNDO_FAILED] = { "undo-failed", EVENT_UNDO_FAILED, LOG_ERR },
-        [TXN_PHASE_RETRY] = { "retry", EVENT_WARNING, LOG_WARNING },
+        [TXN_PHASE_RETRY] = { "retry", EVENT_STEP_RETRIED, LOG_WARNING },
 };
 
 /* What a step does, and for which of several nodes. */
@@ -90,11 +90,11 @@ static char *describe_phase(const Work *w, const TxnReport *report) {
                 span_to_string(now_boot() - w->reporter.step_begun, span);
                 return format("%s took %s", title ?: report->step->name, span);
         case TXN_PHASE_UNDO:
-                return strdup("undoing the whole job");
+                return strdup("rolling back the whole job");
         case TXN_PHASE_UNDO_FAILED:
-                return format("the undo failed, and is tried again%s%s", colon, why ?: "");
+                return format("the rollback failed, and is retried%s%s", colon, why ?: "");
         case TXN_PHASE_RETRY:
-                return format("failed and is tried again%s%s", colon, why ?: "");
+                return format("failed, and is retried%s%s", colon, why ?: "");
         default:
                 return format("%s%s%s", phases[report->phase].phase, colon, why ?: "");
         }
@@ -160,7 +160,7 @@ static int may_begin(void *world, const Step *step, char **reterr) {
         int r;
 
         if (w->present && !step->abandon)
-                return skip_step(reterr, "the nodes are members of the cluster already");
+                return skip_step(reterr, "the nodes are already members of the cluster");
         if (w->needless)
                 return skip_step(reterr, w->needless);
         r = window_check(world, step->name, reterr);

@@ -151,10 +151,11 @@ static int daemon_did_not_start(const HostClient *h, int error, char **reterr) {
 
         if (unit_read_state(h->connection->bus, "dhetcdd.service", &state, NULL) < 0 ||
             !*unit_failure_status(&state, status))
-                return fail(reterr, error, "%s: dhetcdd failed to start; see there: journalctl -u dhetcdd", h->address);
+                return fail(reterr, error, "%s: dhetcdd failed to start; on that host, see: journalctl -u dhetcdd",
+                            h->address);
 
-        return fail(reterr, error, "%s: dhetcdd failed to start (%s); see there: journalctl -u dhetcdd", h->address,
-                    status);
+        return fail(reterr, error, "%s: dhetcdd failed to start (%s); on that host, see: journalctl -u dhetcdd",
+                    h->address, status);
 }
 
 /* What another host says is not trusted: not as long as it likes, and nothing that a terminal would obey. */
@@ -173,20 +174,21 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                 { SD_BUS_ERROR_ACCESS_DENIED, -EACCES, NULL },
                 { SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED, -EACCES, NULL },
                 { SD_BUS_ERROR_AUTH_FAILED, -EACCES, NULL },
-                { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "there is no dhetcdd; install dhetcd there" },
+                { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "dhetcdd was not found; install dhetcd on that host" },
                 { "org.freedesktop.systemd1.NoSuchUnit", -ENOPKG,
-                  "there is no dhetcdd.service; install dhetcd there again" },
+                  "dhetcdd.service was not found; reinstall dhetcd on that host" },
                 { SD_BUS_ERROR_UNKNOWN_METHOD, -ENOPKG,
-                  "dhetcd there is of another version; install the same on all hosts" },
+                  "it has another version of dhetcd; install the same version on all hosts" },
                 { SD_BUS_ERROR_UNKNOWN_INTERFACE, -ENOPKG,
-                  "dhetcd there is of another version; install the same on all hosts" },
+                  "it has another version of dhetcd; install the same version on all hosts" },
                 { SD_BUS_ERROR_UNKNOWN_OBJECT, -ENOPKG,
-                  "dhetcd there is of another version; install the same on all hosts" },
+                  "it has another version of dhetcd; install the same version on all hosts" },
                 { SD_BUS_ERROR_INVALID_ARGS, -ENOPKG,
-                  "dhetcd there is of another version; install the same on all hosts" },
-                { SD_BUS_ERROR_TIMEOUT, -ETIMEDOUT, "dhetcdd did not start in time; see there: journalctl -u dhetcdd" },
+                  "it has another version of dhetcd; install the same version on all hosts" },
+                { SD_BUS_ERROR_TIMEOUT, -ETIMEDOUT,
+                  "dhetcdd did not start in time; on that host, see: journalctl -u dhetcdd" },
                 { SD_BUS_ERROR_NO_REPLY, -EREMOTEIO,
-                  "dhetcdd ended without an answer; see there: journalctl -u dhetcdd" },
+                  "dhetcdd ended without an answer; on that host, see: journalctl -u dhetcdd" },
         };
 
         /* dbus-broker answers when the unit fails; dbus-daemon waits for it until it times out. */
@@ -195,22 +197,22 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
         if (sd_bus_error_has_name(e, DBUS_ERROR_TIMED_OUT))
                 return daemon_did_not_start(h, -EREMOTEIO, reterr);
         if (user && !streq(user, "root") && !streq(user, SSH_GROUP) && is_denial(e))
-                return fail(
-                        reterr, -EACCES,
-                        "%s: %s may not call %s there (%s). A user other than root has to be in the group " SSH_GROUP
-                        ", also one who may use sudo; run there: usermod -aG " SSH_GROUP " %s",
-                        h->address, user, call->method, text ?: e->name, user);
+                return fail(reterr, -EACCES,
+                            "%s: %s may not call %s on that host (%s). A user other than root has to be in the "
+                            "group " SSH_GROUP ", even one who may use sudo; on that host, run: usermod -aG " SSH_GROUP
+                            " %s",
+                            h->address, user, call->method, text ?: e->name, user);
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (streq(table[i].name, e->name))
                         return fail(reterr, table[i].error, "%s: %s", h->address,
                                     table[i].next
-                                            ?: e->message ? text ?: "no memory"
+                                            ?: e->message ? text ?: "out of memory"
                                                           : e->name);
-        return fail(reterr, -EREMOTEIO, "%s: %s failed: %s (%s)", h->address, call->method, text ?: "no memory",
+        return fail(reterr, -EREMOTEIO, "%s: %s failed: %s (%s)", h->address, call->method, text ?: "out of memory",
                     e->name);
 }
 
-#define NO_KEY "this host has no key; make one, and add it to authorized_keys there:"
+#define NO_KEY "this host has no ssh key; create one, and add it to authorized_keys on that host:"
 
 typedef struct Hint {
         const char *words, *hint; /* after the hint comes the address, or the ssh command to try */
@@ -222,19 +224,16 @@ typedef struct Hint {
 /* What fixes it, where ssh's words are known. */
 static const Hint *hint_for(const char *words) {
         static const Hint table[] = {
-                { "IDENTIFICATION HAS CHANGED", "its host key is another one than is known; compare them: dhetcd trust",
-                  true },
-                { "Host key verification failed", "its host key is not known; check it and trust it: dhetcd trust",
+                { "IDENTIFICATION HAS CHANGED", "its ssh host key has changed; compare the keys: dhetcd trust", true },
+                { "Host key verification failed", "its ssh host key is unknown; check it and trust it: dhetcd trust",
                   true },
                 { "Permission denied",
-                  "sshd there refuses the login, and its journal says why. Either its rules, such as PermitRootLogin= "
-                  "or "
-                  "AllowUsers=, keep the user out, or its user does not have our public key in authorized_keys, or our "
-                  "key "
-                  "has a passphrase, which nobody types for a job; try as root:",
+                  "sshd on that host refuses the login, and its journal says why. Either a rule such as "
+                  "PermitRootLogin= or AllowUsers= excludes the user, or this host's public key is not in the user's "
+                  "authorized_keys, or the key has a passphrase, which a job cannot enter; try as root:",
                   true, true, true },
-                { "connect to host", "see whether it is up, and whether it lets us in; try:", false, true },
-                { "systemd-stdio-bridge", "install systemd's systemd-stdio-bridge on", true },
+                { "connect to host", "check that the host is up and accepts the login; try:", false, true },
+                { "systemd-stdio-bridge", "install systemd-stdio-bridge on", true },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
@@ -262,12 +261,12 @@ static int not_reached(HostClient *h, char **reterr) {
                          "%s: the system bus of this host does not answer; see: systemctl status dbus", h->address);
         else if (greeting)
                 r = fail(reterr, -EACCES,
-                         "%s: the login there says \"%s\" and ends, instead of running systemd-stdio-bridge. Let User= "
-                         "in dhetcd.conf name an account that has a shell there, and is root or in the group " SSH_GROUP
-                         "; try: %s true",
+                         "%s: the login prints \"%s\" and ends, instead of running systemd-stdio-bridge. Set User= in "
+                         "dhetcd.conf to an account that has a shell on that host, and is root or in the "
+                         "group " SSH_GROUP "; try: %s true",
                          h->address, greeting, command ?: "ssh");
         else if (!words)
-                r = fail(reterr, -EHOSTUNREACH, "%s: ssh ended without a word; try: %s systemd-stdio-bridge",
+                r = fail(reterr, -EHOSTUNREACH, "%s: ssh exited without a message; try: %s systemd-stdio-bridge",
                          h->address, command ?: "ssh");
         else {
                 if (strncmp(words, "ssh: ", 5) == 0)
@@ -298,7 +297,7 @@ static int not_answered(HostClient *h, const Call *call, int error, char **reter
 
         r = fail(reterr, -ETIMEDOUT, "%s: %s %s within %" PRIu64 " s%s%s%s", h->address,
                  ready ? "no answer to" : "no connection for", call->method, call->timeout / USEC_PER_SEC,
-                 greeting ? "; the login there says \"" : "", greeting ?: "", greeting ? "\"" : "");
+                 greeting ? "; the login prints \"" : "", greeting ?: "", greeting ? "\"" : "");
         if (!ready)
                 host_client_disconnect(h);
         return r;
@@ -306,7 +305,7 @@ static int not_answered(HostClient *h, const Call *call, int error, char **reter
 
 int host_client_bad_answer(const HostClient *h, const char *method, char **reterr) {
         return fail(reterr, -EREMOTEIO,
-                    "%s: the answer to %s is not what it should be; install the same dhetcd on all hosts", h->address,
+                    "%s: the answer to %s is invalid; install the same version of dhetcd on all hosts", h->address,
                     method);
 }
 
@@ -386,7 +385,7 @@ static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, char
 
         if (r < 0 && !h->connection)
                 return fail(reterr, -EHOSTUNREACH, "%s: %s: %s", h->address,
-                            h->local ? "the system bus of this host is not there" : "ssh cannot be started",
+                            h->local ? "the system bus of this host is unreachable" : "ssh cannot be started",
                             strerror(-r));
         if (r == -ECONNRESET)
                 return not_reached(h, reterr);

@@ -145,7 +145,7 @@ HOST_CHANGE_REQUESTS(DECLARE)
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
                       json_t **ret, char **reterr) _must_check_;
 
-/* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all in them to etcd, even while it runs. */
+/* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all their files to etcd. */
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,
                             char **reterr) _must_check_;
 

@@ -2,8 +2,8 @@
 #pragma once
 
 /* Every method of org.dhetcd1.Host, declared once: NAME(s request) → (s answer), two JSON objects. host-requests.h
- * has the requests, and host-client.h the answers. X(name, function, flags). The server's tables, the client's names, the bus policy (polkit/meson.build) and
- * the check of org.dhetcd1(5) are made from these lines. */
+ * has the requests, and host-client.h the answers. X(name, function, flags). The server's tables, the client's names,
+ * the bus policy (polkit/meson.build) and the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {
         METHOD_INSPECTS = 1 << 0,    /* needs org.dhetcd1.inspect; all others need org.dhetcd1.host-manage */

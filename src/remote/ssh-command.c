@@ -101,12 +101,13 @@ int ssh_command(const char *address, const SshOptions *options, char ***ret, cha
         int r;
 
         if (address_check(address) < 0)
-                return fail(reterr, -EINVAL, "'%s' is not the address of a host", address);
+                return fail(reterr, -EINVAL, "'%s' is not a valid host address", address);
         if (!user_is_valid(options->user))
-                return fail(reterr, -EINVAL, "'%s' is not a user name for ssh; correct User= in dhetcd.conf",
+                return fail(reterr, -EINVAL, "'%s' is not a valid user name for ssh; correct User= in dhetcd.conf",
                             options->user);
         if (!path_is_plain(known_hosts) || (identity && !path_is_plain(identity)))
-                return fail(reterr, -EINVAL, "'%s' is not a path that ssh takes as it is; correct it in dhetcd.conf",
+                return fail(reterr, -EINVAL,
+                            "'%s' is not a path that ssh would take literally; correct it in dhetcd.conf",
                             path_is_plain(known_hosts) ? identity : known_hosts);
 
         r = strv_append(&argv, program && *program ? program : "ssh");

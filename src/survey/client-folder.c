@@ -88,8 +88,10 @@ static int read_optional(const char *dir, const char *name, const json_t *future
 
         r = geteuid() == 0 ? read_roots_file(path, ret) : untrusted_path_read(path, FILE_SIZE_MAX, ret, NULL, NULL);
         if (r == -EPERM && geteuid() == 0)
-                return fail(reterr, r, "it is root's, but another account can change the file %s, so it is not tried",
-                            name);
+                return fail(
+                        reterr, r,
+                        "the folder is owned by root, but another account can change the file %s, so it is not tested",
+                        name);
         if (r < 0)
                 return fail(reterr, r, "the folder's owner cannot read the file %s: %s", name, strerror(-r));
         return 0;
@@ -179,7 +181,7 @@ static int read_authority(const char *dir, ClientFolder *folder, char **reterr) 
         if (!with_port || !without_port)
                 return -ENOMEM;
         if (host_from_url(with_port, host, &port) < 0 && host_from_url(without_port, host, &port) < 0)
-                return fail(reterr, -EBADMSG, "the file authority does not hold a host name");
+                return fail(reterr, -EBADMSG, "the file authority does not contain a host name");
 
         folder->authority = strdup(host);
         return folder->authority ? 0 : -ENOMEM;

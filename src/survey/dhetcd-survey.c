@@ -73,7 +73,7 @@ static int list_folders(json_t *owners, char **reterr) {
                 if (find_owner(path, &owner) < 0)
                         continue;
                 if (++n > SURVEY_FOLDERS_MAX)
-                        return fail(reterr, -E2BIG, "only the first %u folders are tried", SURVEY_FOLDERS_MAX);
+                        return fail(reterr, -E2BIG, "only the first %u folders are tested", SURVEY_FOLDERS_MAX);
 
                 (void) snprintf(uid, sizeof(uid), "%u", (unsigned) owner.uid);
                 if (!json_object_get(owners, uid))

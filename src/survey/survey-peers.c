@@ -226,7 +226,8 @@ static int send_padding(int fd, uint64_t deadline, char **reterr) {
                 if (sent == sizeof(padding) && unacknowledged == 0)
                         return 0;
                 if (now_boot() >= deadline)
-                        return fail(reterr, -EMSGSIZE, "a connection is made, but full-sized packets do not arrive");
+                        return fail(reterr, -EMSGSIZE,
+                                    "the connection is established, but full-sized packets do not arrive");
 
                 (void) poll(NULL, 0, 1);
         }

@@ -19,7 +19,7 @@
 #include "snapshot-internal.h"
 
 #define UNFINISHED ".dhetcd-new-" /* and a random number: a file or link that is about to be renamed into place */
-#define CHANGED_MEANWHILE "%s was changed by somebody else meanwhile"
+#define CHANGED_MEANWHILE "%s was changed by somebody else during the job"
 
 /* A path that differs; NULL, or an absent root: nothing is there. */
 typedef struct Difference {
@@ -199,7 +199,7 @@ static int change_path(Change *c, const Difference *d, char **reterr) {
         if (r == -ENOTEMPTY)
                 return tree_is_there(d->to) ? 1 : keep_path(c, path);
         if (r == -EBADMSG)
-                return fail(reterr, r, "%s: its kept content is damaged; put it back from a backup of this host", path);
+                return fail(reterr, r, "%s: its saved content is damaged; restore it from a backup of this host", path);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be changed: %s", path, strerror(-r));
         c->dirty = true;
@@ -291,7 +291,7 @@ static int check_all(Change *c, char **reterr) {
                 if (r == -ENOENT || r == -ENOTDIR)
                         continue; /* it is made with what is in it */
                 if (r < 0)
-                        return fail(reterr, r, "%s cannot be reached: %s", path, strerror(-r));
+                        return fail(reterr, r, "%s cannot be accessed: %s", path, strerror(-r));
                 r = tree_inspect(c->dir_fd, name, path, &now, reterr);
                 if (r < 0)
                         return r;

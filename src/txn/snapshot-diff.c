@@ -78,7 +78,7 @@ static const char *what_differs(const TreeEntry *a, const TreeEntry *b) {
 
 /* Paths that differ alike are one entry of the list. */
 static int add_diff_entry(Diff *d, const char *path, const char *what, const char *diff) {
-        json_t *name = json_string(path) ?: json_string("a file whose name is no UTF-8"), *entry;
+        json_t *name = json_string(path) ?: json_string("a file whose name is not UTF-8"), *entry;
         size_t i;
 
         json_array_foreach (d->list, i, entry)
@@ -144,7 +144,7 @@ int snapshot_compare(const char *path, char ***ret_differences, char **reterr) {
                         continue;
                 text = format("%s %s%s", (a ?: b)->path,
                               what               ? "differs in its "
-                              : tree_is_there(a) ? "is not there any more"
+                              : tree_is_there(a) ? "no longer exists"
                                                  : "is new",
                               what ?: "");
                 r = text ? strv_append(&differences, text) : -ENOMEM;

@@ -27,7 +27,7 @@ static int read_info(const char *path, json_t **ret, char **reterr) {
         int r = info ? read_file(info, INFO_SIZE_MAX, /* follow= */ false, &text, NULL) : -ENOMEM;
 
         if (r < 0)
-                return r == -ENOENT ? fail(reterr, r, "there is no snapshot %s", path)
+                return r == -ENOENT ? fail(reterr, r, "the snapshot %s does not exist", path)
                                     : fail_to_read(reterr, r, info ?: path, INFO_SIZE_MAX);
         v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
         r = record_take_format(v, info, reterr);
@@ -197,7 +197,7 @@ static int store_snapshot(const char *path, const char *at, char *const *roots, 
         if (r >= 0)
                 r = mkdir_durable(path, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", path, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", path, strerror(-r));
         if (before && snapshot_load(before[0], &like, NULL, NULL) >= 0) {
                 like_at = format("%s/" SNAPSHOT_FILES, before[0]);
                 copy.like = like_at ? like : NULL;
@@ -324,5 +324,5 @@ int snapshot_remove_unfinished(const char *dir, char **reterr) {
                 if (r < 0)
                         break;
         }
-        return r < 0 && r != -ENOENT ? fail(reterr, r, "%s cannot be tidied up: %s", dir, strerror(-r)) : 0;
+        return r < 0 && r != -ENOENT ? fail(reterr, r, "%s cannot be cleaned up: %s", dir, strerror(-r)) : 0;
 }

@@ -375,7 +375,7 @@ static int walk_tree(Walk *w, int from, int to, const char *name, const char *pa
         if (r >= 0 || (w->reterr && *w->reterr))
                 return r;
         if (r == -EAGAIN)
-                return fail(w->reterr, r, "%s changes all the time; stop what writes it", path);
+                return fail(w->reterr, r, "%s keeps changing; stop the process that writes to it", path);
         if (r == -EBADFD)
                 return fail(w->reterr, r, "%s is neither a file, a directory nor a symbolic link", path);
         return fail(w->reterr, r, "%s cannot be copied: %s", path, strerror(-r));
@@ -389,13 +389,13 @@ static int walk_root(Walk *w, const char *at, const char *root) {
 
         if (r >= 0 && from < 0)
                 return errno == ENOENT ? append_tree_entry(w->tree, root)
-                                       : fail(w->reterr, -errno, "%s cannot be reached: %s", root, strerror(errno));
+                                       : fail(w->reterr, -errno, "%s cannot be accessed: %s", root, strerror(errno));
         if (r >= 0 && w->copy) {
                 to_path = format("%s%.*s", w->copy->to, (int) n, root);
                 r = to_path ? mkdir_durable(to_path, 0755) : -ENOMEM;
                 to = r < 0 ? r : open(to_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
                 if (to < 0)
-                        return fail(w->reterr, r < 0 ? r : -errno, "%s cannot be made: %s", to_path,
+                        return fail(w->reterr, r < 0 ? r : -errno, "%s cannot be created: %s", to_path,
                                     strerror(r < 0 ? -r : errno));
         }
         if (r >= 0)
@@ -433,9 +433,9 @@ static int read_tree(const char *at, char *const *roots, const TreeCopy *copy, b
         qsort(sorted, strv_length(sorted), sizeof(char *), order_strings);
         STRV_FOREACH (root, sorted) {
                 if (!is_clean_path(*root))
-                        return fail(reterr, -EINVAL, "'%s' is not a clean absolute path", *root);
+                        return fail(reterr, -EINVAL, "'%s' is not a normalized absolute path", *root);
                 if (root > sorted && path_is_below(*root, root[-1]))
-                        return fail(reterr, -EINVAL, "'%s' lies inside '%s'", *root, root[-1]);
+                        return fail(reterr, -EINVAL, "'%s' is inside '%s'", *root, root[-1]);
         }
         STRV_FOREACH (root, sorted) {
                 r = walk_root(&w, at, *root);

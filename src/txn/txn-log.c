@@ -111,9 +111,8 @@ static int is_torn(const char *line, size_t size, const char *previous, json_int
 static int fail_damaged_log(const char *path, json_int_t seq, char **reterr) {
         return fail(reterr, -EBADMSG,
                     "%s: record %" JSON_INTEGER_FORMAT
-                    " is damaged, and not as a crash leaves it; nothing is done from "
-                    "such a log. Keep the file, read it with \"less %s\", and recover by hand from the host's "
-                    "snapshots in /var/lib/dhetcd/host",
+                    " is damaged in a way that a crash cannot explain, so this log is not used. Keep the file, read it "
+                    "with \"less %s\", and recover by hand from the host's snapshots in /var/lib/dhetcd/host",
                     path, seq, path);
 }
 
@@ -229,14 +228,14 @@ int txn_log_open(const char *dir, bool create, TxnLog **ret, char **reterr) {
                 return r;
         r = l->size < size ? cut_torn_end(l) : 0;
         if (r < 0)
-                return fail(reterr, r, "%s: its torn end cannot be cut off: %s", l->path, strerror(-r));
+                return fail(reterr, r, "%s: its incomplete last record cannot be removed: %s", l->path, strerror(-r));
         /* Who wrote the last record may have died before it was durable, and what we do now rests on it. */
         if (l->size > 0 && fsync(l->fd) < 0)
                 return fail(reterr, -errno, "%s cannot be synced: %s", l->path, strerror(errno));
         r = reserve(l);
         if (r < 0 && l->size == 0)
-                return fail(reterr, r, "%s: no room for %d KiB of it can be kept: %s", l->path, RESERVE / 1024,
-                            strerror(-r));
+                return fail(reterr, r, "%s: %d KiB of disk space cannot be reserved for it: %s", l->path,
+                            RESERVE / 1024, strerror(-r));
 
         *ret = TAKE_PTR(l);
         return 0;
@@ -309,7 +308,7 @@ int txn_log_append(TxnLog *l, const char *type, json_t *fields, char **reterr) {
         int r;
 
         if (l->torn && cut_torn_end(l) < 0)
-                return fail(reterr, -EIO, "%s: an earlier write failed, no further record is taken", l->path);
+                return fail(reterr, -EIO, "%s: an earlier write failed, so no further records are accepted", l->path);
 
         r = format_body(l, type, fields, &record, &body);
         if (r < 0)

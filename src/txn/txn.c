@@ -6,7 +6,7 @@
 #include "basic/failpoint.h"
 #include "basic/string-util.h"
 
-#define SHUTTING_DOWN "this host is shutting down; its next boot goes on with it"
+#define SHUTTING_DOWN "this host is shutting down; the job continues after the next boot"
 
 /* The failpoints' names begin with it. */
 static _unused_ const char *phase(const Txn *t) {
@@ -253,7 +253,7 @@ static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
                 if (r != -ESTALE && now_boot() >= deadline && gives_up(t))
                         continue;
                 if (r == -ESTALE || now_boot() >= deadline) {
-                        text = format("%s; the undo is not complete: %s", why, error_text(failure, r));
+                        text = format("%s; the rollback is incomplete: %s", why, error_text(failure, r));
                         return end_for(t, TXN_STUCK, text ?: why, why, reterr);
                 }
                 r = wait_for_retry(t, reterr);
@@ -296,8 +296,8 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **r
                         r = record(t, "failed", i, r, why, reterr);
                         return r < 0 ? r : txn_end(t, TXN_FAILED, why, reterr);
                 }
-                text = format("from here it only goes forward, but \"%s\" cannot be done: %s", t->steps[i]->title,
-                              error_text(why, r));
+                text = format("the job has passed its point of no return, but the step \"%s\" fails: %s",
+                              t->steps[i]->title, error_text(why, r));
                 if (!text)
                         return -ENOMEM;
                 report_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, *reported));
@@ -353,7 +353,7 @@ static int happened(Txn *t, char **reterr) {
 
                 if (r >= 0)
                         return r;
-                text = format("whether \"%s\" happened cannot be found out: %s", t->steps[i]->title,
+                text = format("it is unknown whether the step \"%s\" took effect: %s", t->steps[i]->title,
                               error_text(why, r));
                 if (!text)
                         return -ENOMEM;
@@ -407,7 +407,7 @@ int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) 
 
 int txn_run(Txn *t, char **reterr) {
         if (json_array_size(txn_log_records(t->log)) > 0)
-                return fail(reterr, -EEXIST, "this transaction was begun before; it can only be recovered");
+                return fail(reterr, -EEXIST, "this transaction was already started, and can only be recovered");
 
         for (size_t i = 0; i < t->n_steps; i++) {
                 _cleanup_free_ char *why = NULL;
@@ -430,7 +430,7 @@ int txn_run(Txn *t, char **reterr) {
 /* The worker died in a step that is not tried again; it may have failed by itself before. */
 static int end_abandoned(Txn *t, const char *cause, char **reterr) {
         const Step *s = t->steps[t->at];
-        _cleanup_free_ char *text = format("%s: it was interrupted, as its worker or its host went down", s->name);
+        _cleanup_free_ char *text = format("%s: it was interrupted, because its worker or its host went down", s->name);
         const char *why = txn_is_recorded(txn_log_records(t->log), "failed", s->name, NULL) ? cause : text;
         int r = why ? s->abandon(t->world, reterr) : -ENOMEM;
 
@@ -440,7 +440,7 @@ static int end_abandoned(Txn *t, const char *cause, char **reterr) {
 int txn_recover(Txn *t, char **reterr) {
         TxnState state = txn_state_of(txn_log_records(t->log));
         const char *reason = txn_cause_of(txn_log_records(t->log));
-        _cleanup_free_ char *why = strdup(reason ?: "the worker ended before the transaction did");
+        _cleanup_free_ char *why = strdup(reason ?: "the worker exited before the transaction was complete");
         int r;
 
         if (!why)
@@ -465,7 +465,7 @@ int txn_recover(Txn *t, char **reterr) {
 
 int txn_begin_revert_check(Txn *t, char **reterr) {
         if (!t->committed)
-                return fail(reterr, -EINVAL, "nothing of it is left to roll back");
+                return fail(reterr, -EINVAL, "there is nothing to roll back");
         return txn_log_append(t->log, "probe", NULL, reterr);
 }
 

@@ -59,7 +59,7 @@ static int run_job(Work *w, TxnState *ret, char **reterr) {
 
         r = window_arm(w);
         if (r < 0)
-                return fail(reterr, r, "no timer for the end of the window: %s", strerror(-r));
+                return fail(reterr, r, "no timer could be set for the end of the window: %s", strerror(-r));
         r = txn_run(w->transaction, reterr);
         if (r < 0)
                 return r;
@@ -81,7 +81,7 @@ static void inhibit_shutdown(void) {
                 (void) sd_bus_call_method(bus, "org.freedesktop.login1", "/org/freedesktop/login1",
                                           "org.freedesktop.login1.Manager", "Inhibit", NULL, &answer, "ssss",
                                           "shutdown:sleep", "dhetcd",
-                                          "The etcd cluster is changed (see \"dhetcd watch\")", modes[i]);
+                                          "The etcd cluster is being changed (see \"dhetcd watch\")", modes[i]);
 }
 
 /* A descriptor that becomes, and stays, readable at SIGTERM or SIGINT. */
@@ -276,7 +276,7 @@ int main(int argc, char *argv[]) {
                 EventContext context = { .job = argv[2], .error = r };
 
                 /* Not the transaction's end: PID 1, and then the daemon, recover it, and report how it ended. */
-                log_event(EVENT_WARNING, LOG_ERR, &context, "\"dhetcd-worker %s %s\" ended: %s", argv[1], argv[2],
+                log_event(EVENT_WORKER_FAILED, LOG_ERR, &context, "\"dhetcd-worker %s %s\" ended: %s", argv[1], argv[2],
                           error_text(why, r));
                 return EXIT_STUCK;
         }

@@ -56,7 +56,7 @@ static void proof_done(Proof *p) {
 /* systemd ends the unit at its deadline, which cancels every wait here. */
 static int pause_briefly(const Proof *p, char **reterr) {
         if (poll(&(struct pollfd){ .fd = p->cancel_fd, .events = POLLIN }, 1, PAUSE_MSEC) > 0)
-                return fail(reterr, -ECANCELED, "the proof was stopped, or timed out");
+                return fail(reterr, -ECANCELED, "the verification was stopped, or timed out");
         return 0;
 }
 
@@ -72,7 +72,7 @@ static int check_network(char **reterr) {
         STRV_FOREACH (address, addresses)
                 if (address_check(*address) >= 0)
                         return fail(reterr, -EOPNOTSUPP,
-                                    "systemd gives the throwaway etcd no network of its own; see: sysctl "
+                                    "systemd cannot give the throwaway etcd a private network; see: sysctl "
                                     "user.max_net_namespaces");
         return 0;
 }
@@ -99,12 +99,12 @@ static int enter_scratch(Proof *p, uint64_t needed, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be removed: %s", p->scratch, strerror(-r));
         if (mkdir(p->scratch, 0700) < 0 || chdir(p->scratch) < 0 || statvfs(".", &fs) < 0)
-                return fail(reterr, -errno, "%s cannot be made: %s", p->scratch, strerror(errno));
+                return fail(reterr, -errno, "%s cannot be created: %s", p->scratch, strerror(errno));
 
         if ((uint64_t) fs.f_bavail * fs.f_frsize < needed + ROOM_MARGIN)
                 return fail(reterr, -ENOSPC,
                             "%s has %" PRIu64 " MiB free, and the throwaway etcd needs %" PRIu64
-                            " MiB. Make room, or set Directory= in the section [backup] of dhetcd.conf",
+                            " MiB. Free some space, or set Directory= in the section [backup] of dhetcd.conf",
                             parent, (uint64_t) fs.f_bavail * fs.f_frsize / MIB, (needed + ROOM_MARGIN) / MIB);
         return 0;
 }
@@ -148,7 +148,7 @@ static int fail_with_output(const char *program, int status, char **reterr) {
                 return fail(reterr, -EINTR, "%s was killed, perhaps for lack of memory", program);
         if (statvfs(".", &fs) >= 0 && (uint64_t) fs.f_bavail * fs.f_frsize < 64 * MIB)
                 return fail(reterr, -ENOSPC, "the disk of the throwaway etcd is full");
-        return fail(reterr, -EREMOTEIO, "%s fails on it; see: journalctl -e -u 'dhetcd-proof-*'", program);
+        return fail(reterr, -EREMOTEIO, "%s fails with this backup; see: journalctl -e -u 'dhetcd-proof-*'", program);
 }
 
 static int restore_data(Proof *p, const char *snapshot, bool has_checksum, char **reterr) {

@@ -63,12 +63,12 @@ static void test_plain(void **state) {
         assert_int_equal(open_and_check("file", "?"), 0);
 
         save("./file", snapshot, DATABASE - PAGE);
-        assert_int_equal(open_and_check("file", "cut short"), -EBADMSG);
+        assert_int_equal(open_and_check("file", "truncated"), -EBADMSG);
         save("./file", snapshot, DATABASE + 1);
-        assert_int_equal(open_and_check("file", "cut short"), -EBADMSG);
+        assert_int_equal(open_and_check("file", "truncated"), -EBADMSG);
         snapshot[9000]++;
         save("./file", snapshot, sizeof(snapshot));
-        assert_int_equal(open_and_check("file", "that etcd wrote at its end"), -EBADMSG);
+        assert_int_equal(open_and_check("file", "that etcd appended"), -EBADMSG);
 
         save("./file", snapshot + 100, 5000);
         assert_int_equal(open_and_check("file", "is neither a snapshot"), -EBADMSG);
@@ -87,7 +87,7 @@ static void test_export(void **state) {
         assert_return_code(symlink("/nowhere", "files/etc/latest"), errno);
         assert_int_equal(backup_write_configuration("./" BACKUP_CONFIGURATION, manifest, "package", 7, "files", NULL),
                          0);
-        assert_int_equal(open_and_check(BACKUP_CONFIGURATION, "no complete backup"), -EBADMSG);
+        assert_int_equal(open_and_check(BACKUP_CONFIGURATION, "not a complete backup"), -EBADMSG);
 
         assert_int_equal(backup_open(BACKUP_SNAPSHOT, &kept, NULL), 0);
         assert_int_equal(backup_export(kept, fd, NULL), 0);
@@ -100,7 +100,7 @@ static void test_export(void **state) {
         assert_int_equal(pwrite(fd, "y", 1, (off_t) exported->offset + 9000), 1);
         assert_int_equal(open_and_check("export.tar", "is damaged"), -EBADMSG);
         assert_return_code(ftruncate(fd, (off_t) exported->offset + 2 * PAGE), errno);
-        assert_int_equal(open_and_check("export.tar", "cut short"), -EBADMSG);
+        assert_int_equal(open_and_check("export.tar", "truncated"), -EBADMSG);
 }
 
 static void test_newest(void **state) {

@@ -72,7 +72,7 @@ static void test_authority(void **state) {
 /* No message has anything of a file's content. */
 static void test_refused(void **state) {
         static const char *const table[][4] = {
-                { "authority", "CONTENT/x", "does not hold a host name", NULL },
+                { "authority", "CONTENT/x", "does not contain a host name", NULL },
                 { "endpoints", "CONTENT", "has no entry", "https://10.0.0.1:2379" },
                 { "cert", "CONTENT", "only one of the files", NULL },
                 { "password", NULL, "the file password is missing", "secret" },

@@ -181,17 +181,17 @@ static void test_refused(void **state) {
 }
 
 static void test_findings(void **state) {
-        finds(ONE "DH_NODE_02_ADDRESS=x\n", true, 3, "without zeros");
+        finds(ONE "DH_NODE_02_ADDRESS=x\n", true, 3, "no leading zeros");
         finds(ONE "DH_NODE_0_ADDRESS=x\n", true, 3, "from 1");
         finds(ONE "DH_NODE_1000_ADDRESS=x\n", true, 3, "999");
-        finds(ONE "DH_NODE_2_=x\n", true, 3, "is no DH_NODE");
+        finds(ONE "DH_NODE_2_=x\n", true, 3, "is not of the form DH_NODE");
         finds(ONE "A=\"b\n", true, 3, "does not end");
         finds(ONE "A='b\n", true, 3, "does not end");
         finds(ONE "A=b\\\n", true, 3, "does not end");
         finds(ONE "A=\"b\"c\n", true, 3, "does not end");
-        finds(ONE "A=b\"c\"\n", true, 3, "in parts");
-        finds(ONE "A=b c\n", true, 3, "quote it");
-        finds(ONE "A=1\nA=2\n", false, 4, "twice, in line 3");
+        finds(ONE "A=b\"c\"\n", true, 3, "partly quoted");
+        finds(ONE "A=b c\n", true, 3, "put it in quotes");
+        finds(ONE "A=1\nA=2\n", false, 4, "twice, also in line 3");
         finds(ONE "source x\n", false, 3, "neither");
         finds(ONE "A=\x1b[2J\n", true, 3, "control");
         finds(ONE "DH_NODE_1_X=$(id)\n", true, 3, "shell");
@@ -199,9 +199,9 @@ static void test_findings(void **state) {
         finds(ONE "DH_NODE_1_X=a;b\n", true, 3, "shell");
         finds(ONE "DH_NODE_2_ROLE_ETCD=true\n", false, 0, "odd number");
         finds("DH_NODE_1_X=a\n", true, 0, "no node has");
-        finds(ONE "DH_NODE_COUNT=2\n", false, 3, "run it again");
-        finds(ONE "DH_NODE_COUNT=x\n", false, 3, "run it again");
-        finds(ONE "DH_NODE_COUNT=1\nDH_NODE_2_ROLE_ETCD=true\n", true, 4, "only in the part");
+        finds(ONE "DH_NODE_COUNT=2\n", false, 3, "run the installer again");
+        finds(ONE "DH_NODE_COUNT=x\n", false, 3, "run the installer again");
+        finds(ONE "DH_NODE_COUNT=1\nDH_NODE_2_ROLE_ETCD=true\n", true, 4, "only in the generated part");
 }
 
 static void test_as_people_save_it(void **state) {
@@ -215,8 +215,8 @@ static void test_as_people_save_it(void **state) {
         finds(NAMED "dh_node_2_name=b\n", true, 3, "capitals");
         finds(NAMED "DH_NODE_2_NAME='b'\n", true, 3, "single quotes");
         finds(NAMED "DH_NODE_2_NAME=“b”\n", true, 3, "typographic");
-        finds(NAMED "DH_NODE_2_NAME=b # c\n", false, 3, "line of its own");
-        finds(ONE, false, 0, "no DH_NODE_1_NAME");
+        finds(NAMED "DH_NODE_2_NAME=b # c\n", false, 3, "on its own line");
+        finds(ONE, false, 0, "DH_NODE_1_NAME is missing");
         refuse(NAMED "export DH_NODE_2_NAME=b\n", "six", NULL, "line 3");
 }
 

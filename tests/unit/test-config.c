@@ -251,7 +251,7 @@ static void test_wrong_values(void **state) {
         static const struct {
                 const char *text, *line, *about;
         } table[] = {
-                { "[ssh]\nPort=0\n", ":2: ", "Port= must be a whole number" },
+                { "[ssh]\nPort=0\n", ":2: ", "Port= must be an integer" },
                 { "[ssh]\nPort=65536\n", ":2: ", "\"65536\"" },
                 { "[ssh]\nPort=22x\n", ":2: ", "Port=" },
                 { "[ssh]\nPort=-1\n", ":2: ", "Port=" },

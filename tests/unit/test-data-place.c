@@ -70,7 +70,7 @@ static void test_absent(void **state) {
         expect_restored(was);
         make(parent);
         make(data);
-        expect_difference(was_parent, "was not there and is now");
+        expect_difference(was_parent, "is new");
         expect_difference(was, "was absent and is empty");
         assert_int_equal(data_place_restore(was, NULL), 1);
         assert_int_equal(data_place_restore(was_parent, NULL), 1);
@@ -89,13 +89,13 @@ static void test_absent_and_now_in_use(void **state) {
         fill(data, "file");
         assert_int_equal(data_place_restore(was, NULL), 0);
         expect_difference(was, "was absent and is in-use");
-        expect_difference(was_parent, "was not there and is now");
+        expect_difference(was_parent, "is new");
 
         assert_int_equal(rename(data, aside), 0);
         expect_restored(was);
         expect_restored(was_parent);
         make(data);
-        expect_difference(was_parent, "was not there and is now");
+        expect_difference(was_parent, "is new");
 }
 
 static void test_empty(void **state) {
@@ -161,11 +161,11 @@ static void test_symlink(void **state) {
 
         assert_int_equal(lchown(link, 1234, 4321), 0);
         assert_int_equal(data_place_find(link, &p, &why), -EPERM);
-        assert_non_null(strstr(why, "root did not make"));
+        assert_non_null(strstr(why, "is not owned by root"));
         assert_null(data_place_inspect(link, false));
         spoil(data);
         assert_true(data_place_restore(was, NULL) < 0);
-        expect_difference(was, "cannot be examined any more");
+        expect_difference(was, "can no longer be examined");
 }
 
 static void test_paths(void **state) {

@@ -92,7 +92,7 @@ static void test_jar_is_needed(void **state) {
         else
                 assert_string_equal(i.jar, jar);
         put("Installer-2.jar", "", 0644);
-        expect("leave one of them");
+        expect("keep only one of them");
         assert_int_equal(unlink(jar), 0);
         put("Installer-.jar", "", 0644);
         free(jar);
@@ -109,9 +109,9 @@ static void test_cnf(void **state) {
         put("cluster.cnf", CNF "DH_NODE_3_ADDRESS=x\n", 0644);
         expect("gap");
         assert_int_equal(unlink(path), 0);
-        expect("not there");
+        expect("does not exist");
         assert_int_equal(symlink("/etc/passwd", path), 0);
-        expect("no regular file");
+        expect("not a regular file");
         assert_int_equal(unlink(path), 0);
         put("cluster.cnf", CNF, 0646);
         expect("chmod go-w");
@@ -125,9 +125,9 @@ static void test_script(void **state) {
                 expect("chmod +x");
         }
         assert_int_equal(unlink(path), 0);
-        expect("not there");
+        expect("does not exist");
         assert_int_equal(symlink("/bin/true", path), 0);
-        expect("no regular file");
+        expect("not a regular file");
 }
 
 static void test_others_can_change_it(void **state) {
@@ -148,7 +148,7 @@ static void test_others_can_change_it(void **state) {
         assert_int_equal(chmod(path, 0775), 0);
         expect("chmod go-w");
         assert_int_equal(chown(dir, STRANGER, 0), 0);
-        expect("does not know");
+        expect("does not exist on this host");
 }
 
 static void check_path(uid_t uid, gid_t gid, int is) {

@@ -351,7 +351,7 @@ static void test_damaged(void **state) {
         assert_int_equal(read_file(package, PACKAGE_SIZE_MAX, false, &data, &size), 0);
         for (size_t i = 0; i < size; i++) {
                 put_package(data, i);
-                expect_refused("cut short");
+                expect_refused("truncated");
         }
         /* Not the header, whose time and system mean nothing. A bit or two of the compressed data may not matter
          * either; the checksum says that the contents are the same then. */

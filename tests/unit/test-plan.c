@@ -256,7 +256,7 @@ static void test_hosts_refused(void **state) {
                 const char *words;
         } table[] = {
                 { { "etcd-1 10.9.0.1", "etcd-1 10.9.0.4" }, { "10.9.0.7" }, -EUCLEAN, "the same node number" },
-                { { "etcd-1 10.9.0.1", "+etcd-2 10.9.0.2" }, { "10.9.0.7" }, -EBUSY, "member a2 is a learner already" },
+                { { "etcd-1 10.9.0.1", "+etcd-2 10.9.0.2" }, { "10.9.0.7" }, -EBUSY, "member a2 is already a learner" },
                 { { "etcd-1 10.9.0.1", " 10.9.0.2" }, { "10.9.0.7" }, -EHOSTDOWN, "etcdctl.sh member remove a2" },
                 { { "etcd-1 10.9.0.1", "etcd-two 10.9.0.2" },
                   { "10.9.0.7" },
@@ -268,7 +268,7 @@ static void test_hosts_refused(void **state) {
                 { { "etcd-1 10.9.0.1", "etcd-2 10.9.0.2" },
                   { "10.9.0.2" },
                   -EEXIST,
-                  "10.9.0.2 is a member of the cluster" },
+                  "10.9.0.2 is already a member of the cluster" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {

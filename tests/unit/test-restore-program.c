@@ -30,8 +30,8 @@ static void test_choice(void **state) {
                 { NULL, "3.6.1", NULL, 0, "/etcdutl" },
                 { "3.5.16", "unknown", NULL, 0, "/etcdutl" },
                 { "3.5.16", NULL, NULL, -ENOENT, "etcdutl and etcdctl were not found" },
-                { "3.5.16", "3.6.1", NULL, -ENOENT, "etcdutl is of etcd 3.6, and this host has etcd 3.5" },
-                { "3.6.1", NULL, "3.6.1", -ENOENT, "where only etcdutl restores" },
+                { "3.5.16", "3.6.1", NULL, -ENOENT, "etcdutl is from etcd 3.6, but this host has etcd 3.5" },
+                { "3.6.1", NULL, "3.6.1", -ENOENT, "in which only etcdutl can restore" },
                 { "3.5.16", "broken", NULL, -ENOENT, "etcdutl version\" fails" },
         };
 

@@ -212,7 +212,7 @@ static void test_stuck_again_and_again(void **state) {
         assert_bounded("step 1 fails");
         w->fail_times = 0;
         assert_end(drive(true, 0), TXN_ROLLED_BACK);
-        assert_null(strstr(w->last_why, "undo is not complete"));
+        assert_null(strstr(w->last_why, "rollback is incomplete"));
 
         new_world();
         w->fail_step = 4;
@@ -231,7 +231,7 @@ static void test_stuck_without_an_answer(void **state) {
         w->fail_point = AFTER_APPLY;
         w->unknown = true;
         assert_int_equal(drive(false, 0), TXN_STUCK);
-        assert_bounded("cannot be found out");
+        assert_bounded("it is unknown whether");
         assert_int_equal(w->n_undo, 0);
         w->unknown = false;
         assert_end(drive(true, 0), TXN_SUCCEEDED);

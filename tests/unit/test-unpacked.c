@@ -99,23 +99,23 @@ static void test_clients(void **state) {
         _cleanup_free_ char *below = format("%s/acl-ro/a", clients), *file = format("%s/b", below);
 
         pack(files);
-        expect_clients("/client has no client of the package");
+        expect_clients("/client contains none of the package's clients");
         put("acl-rw", "password", "secret 2");
         put("acl-rw", "stale", "older than the package");
         put("elsewhere", "password", "no matter");
         expect_clients(NULL); /* the host lacks root and acl-ro */
 
         put("acl-rw", "password", "");
-        expect_clients("/acl-rw/password is not the one of the package");
+        expect_clients("/acl-rw/password differs from the file in the package");
         put("acl-rw", "password", "secret 3");
-        expect_clients("/acl-rw/password is not the one of the package");
+        expect_clients("/acl-rw/password differs from the file in the package");
         put("acl-rw", "password", "secret 2");
 
         put("acl-ro", "password", "secret 1");
         expect_clients(NULL); /* the packager may leave a file out */
         assert_int_equal(mkdir(below, 0700), 0);
         assert_int_equal(mkdir(file, 0700), 0);
-        expect_clients("/acl-ro/a/b is no regular file");
+        expect_clients("/acl-ro/a/b is not a regular file");
         assert_int_equal(rmdir(file), 0);
         put("acl-ro", "a/b", "");
         expect_clients("/acl-ro/a/b is empty");
@@ -126,7 +126,7 @@ static void test_clients(void **state) {
         put("root", "cacert.pem", "old");
         expect_clients(NULL);
         put("root", "password", "");
-        expect_clients("/root/password is not the one of the package");
+        expect_clients("/root/password differs from the file in the package");
 }
 
 static void test_nothing_to_compare(void **state) {
@@ -144,7 +144,7 @@ static void test_nothing_to_compare(void **state) {
         expect_clients(NULL);
         pack(files);
         assert_int_equal(rmdir(clients), 0);
-        expect_clients("/client is not there");
+        expect_clients("/client does not exist");
 }
 
 static void test_many(void **state) {
@@ -188,7 +188,7 @@ static void test_readable(void **state) {
         assert_int_equal(mkdir(ssl, 0700), 0);
         set(ssl, ETCD, 0, 0700);
         set(dir, 0, 0, 0711);
-        expect_readable("/ssl/key is not there");
+        expect_readable("/ssl/key does not exist");
         assert_int_equal(write_file_durable(key, "x", 1, 0600, ETCD, 0), 0);
         expect_readable(NULL);
 

@@ -30,8 +30,9 @@ static int check_attributes(int fd, const char *path, char **reterr) {
         if (ioctl(fd, FS_IOC_GETFLAGS, &flags) < 0)
                 return 0; /* a file system without them */
         if (flags & (FS_IMMUTABLE_FL | FS_APPEND_FL))
-                return fail(reterr, -EPERM, "%s cannot be replaced, its attributes forbid it; run \"chattr -ia %s\"",
-                            path, path);
+                return fail(reterr, -EPERM,
+                            "%s cannot be replaced because it is immutable or append-only; run \"chattr -ia %s\"", path,
+                            path);
         return 0;
 }
 
@@ -49,11 +50,10 @@ static int check_file(int dir_fd, const char *name, const char *path, char **ret
         if (!S_ISREG(st.st_mode))
                 return 0;
         if (mount_of(at) != mount_of(dir_fd))
-                return fail(
-                        reterr, -EBUSY,
-                        "%s cannot be replaced, it is a mount point of its own; mount its directory instead, or copy "
-                        "the file there and \"umount %s\"",
-                        path, path);
+                return fail(reterr, -EBUSY,
+                            "%s cannot be replaced because it is a mount point; mount its directory instead, or copy "
+                            "the file there and run \"umount %s\"",
+                            path, path);
         fd = openat(dir_fd, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
         return fd < 0 ? 0 : check_attributes(fd, path, reterr);
 }
@@ -94,7 +94,7 @@ int replaceable_check_path(const char *path, char **reterr) {
 
         if (!real)
                 return errno == ENOENT ? check_parent(path, reterr)
-                                       : fail(reterr, -errno, "%s cannot be reached: %s", path, strerror(errno));
+                                       : fail(reterr, -errno, "%s cannot be accessed: %s", path, strerror(errno));
         slash = strrchr(real, '/');
         dir = strndup(real, (size_t) (slash - real) ?: 1);
         fd = dir ? open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;

@@ -31,7 +31,7 @@ static int check_owner(const char *path, const struct stat *st, char **reterr) {
                             (unsigned) st->st_uid);
         if (!S_ISLNK(st->st_mode) && st->st_mode & (S_IWGRP | S_IWOTH) &&
             !(S_ISDIR(st->st_mode) && st->st_mode & S_ISVTX))
-                return fail(reterr, -EPERM, "%s can be written by others than root", path);
+                return fail(reterr, -EPERM, "%s is writable by users other than root", path);
         return 0;
 }
 
@@ -78,7 +78,7 @@ static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
 
         if (owner != 0 && owner != geteuid()) {
                 if (!s->guide || (*s->guide != 0 && *s->guide != owner))
-                        return fail(reterr, -EPERM, "%s is a symbolic link that root did not make; see: ls -l %s",
+                        return fail(reterr, -EPERM, "%s is a symbolic link that is not owned by root; see: ls -l %s",
                                     s->real, s->real);
                 *s->guide = owner;
         }
@@ -86,12 +86,12 @@ static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
         if (n < 0)
                 return fail(reterr, -errno, "%s cannot be read: %s", s->real, strerror(errno));
         if (++s->links > LINKS_MAX || (size_t) n >= sizeof(target))
-                return fail(reterr, -ELOOP, "%s leads nowhere", s->real);
+                return fail(reterr, -ELOOP, "%s is a dangling symbolic link", s->real);
         target[n] = '\0';
 
         strcpy(rest, s->left);
         if ((size_t) snprintf(s->left, sizeof(s->left), "%s/%s", target, rest) >= sizeof(s->left))
-                return fail(reterr, -ENAMETOOLONG, "%s leads too far", s->real);
+                return fail(reterr, -ENAMETOOLONG, "%s has too many levels of symbolic links", s->real);
         if (target[0] == '/')
                 s->real[0] = '\0';
         else
@@ -104,7 +104,7 @@ static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **r
         int r;
 
         if (path[0] != '/' || strlen(path) >= sizeof(s.left))
-                return fail(reterr, -EINVAL, "'%s' is no absolute path", SHORT(path));
+                return fail(reterr, -EINVAL, "'%s' is not an absolute path", SHORT(path));
         strcpy(s.left, path);
 
         while (s.left[0] != '\0') {
@@ -236,9 +236,10 @@ int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_si
         else
                 r = read_open_file(fd, max, ret, ret_size);
         if (r == -EPERM)
-                return fail(reterr, r,
-                            "%s cannot be read: a symbolic link that root did not make leads to another user's file",
-                            path);
+                return fail(
+                        reterr, r,
+                        "%s cannot be read: a symbolic link that is not owned by root points to another user's file",
+                        path);
         if (r < 0)
                 return fail_to_read(reterr, r, path, max);
         return 0;

@@ -86,7 +86,7 @@ int certificate_next(const char *pem, const char **cursor, const char **ret_star
         end = strstr(start, END);
         next = strstr(start + strlen(BEGIN), BEGIN);
         if (!end || (next && next < end))
-                return fail(reterr, -EBADMSG, "a certificate block has no end");
+                return fail(reterr, -EBADMSG, "a certificate has no END line");
         end += strcspn(end, "\n");
         end += *end == '\n';
         if ((size_t) (end - start) > PEM_SIZE_MAX)
@@ -98,7 +98,7 @@ int certificate_next(const char *pem, const char **cursor, const char **ret_star
         *ret = PEM_read_bio_X509_AUX(bio, NULL, NULL, NULL);
         if (!*ret) {
                 ERR_clear_error();
-                return fail(reterr, -EBADMSG, "a certificate in it does not parse");
+                return fail(reterr, -EBADMSG, "a certificate in it cannot be parsed");
         }
 
         *ret_start = start;
@@ -113,7 +113,7 @@ int certificates_parse(const char *pem, Certificates *list, char **reterr) {
         if (!pem)
                 return 0;
         if (strlen(pem) > PEM_SIZE_MAX)
-                return fail(reterr, -EFBIG, "certificates of more than %u bytes", PEM_SIZE_MAX);
+                return fail(reterr, -EFBIG, "the certificates are larger than %u bytes", PEM_SIZE_MAX);
 
         for (;;) {
                 _cleanup_(X509_freep) X509 *certificate = NULL;

@@ -19,7 +19,7 @@ void unit_io_done(UnitIo *io) {
 }
 
 static int fail_to_make(const UnitIo *io, int error, char **reterr) {
-        return fail(reterr, error, "%s cannot be made: %s", io->path, strerror(-error));
+        return fail(reterr, error, "%s cannot be created: %s", io->path, strerror(-error));
 }
 
 /* On failure, the caller's unit_io_done() removes what was made. */

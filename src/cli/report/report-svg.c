@@ -256,14 +256,14 @@ static void write_legend(FILE *f, const char *picture) {
                 { "running", "step running" },
                 { "skipped", "step skipped" },
                 { "failed", "step failed" },
-                { "undoing", "being undone" },
+                { "undoing", "being rolled back" },
                 { "undone", "undo" },
                 { "event", "journal line of a host" },
                 { "restart", "etcd restarts" },
                 { "gap", "no writes" },
                 { "exposed", "tolerates no failure" },
-                { "tolerant", "tolerates a failure or more" },
-                { "lag", "entries that the new node is behind" },
+                { "tolerant", "tolerates at least one failure" },
+                { "lag", "entries by which the new node lags" },
         };
 
         fputs("<p class=\"legend\">", f);

@@ -125,7 +125,7 @@ static void write_steps(FILE *f, const json_t *job) {
                 write_step(f, job, step);
         fputs("</table></div>\n", f);
         if (json_get_string(backup, "sha256")) {
-                fputs("<p>Snapshot of etcd's data: <code>", f);
+                fputs("<p>Backup of etcd's data: <code>", f);
                 html_escape(f, json_get_string(backup, "path") ?: "?");
                 fprintf(f, "</code>, revision %" JSON_INTEGER_FORMAT ", SHA-256 <code>",
                         json_get_integer(backup, "revision", 0));
@@ -166,7 +166,7 @@ static void write_changes_section(FILE *f, const json_t *job, const json_t *chan
         size_t i;
 
         if (!changes)
-                fputs("<p>Which files were changed is shown to root and to operators alone.</p>\n", f);
+                fputs("<p>Only root and operators can see which files were changed.</p>\n", f);
         json_object_foreach ((json_t *) changes, address, list) {
                 fputs("<h2>Files on ", f);
                 write_host(f, job, address);
@@ -182,7 +182,7 @@ static void write_lines(FILE *f, const json_t *job, const json_t *lines) {
 
         fputs("<h2>Journal</h2>\n", f);
         if (json_array_size(lines) == 0)
-                fputs("<p>The journal could not be read, or has no line of this job any more.</p>\n", f);
+                fputs("<p>The journal could not be read, or no longer has any lines of this job.</p>\n", f);
         fputs("<table class=\"log\">\n", f);
         json_array_foreach ((json_t *) lines, i, line) {
                 json_int_t priority = json_get_integer(line, "priority", 6);
@@ -209,11 +209,11 @@ static void write_gaps(FILE *f, const json_t *gaps) {
         span_to_string(sum > 0 ? (uint64_t) sum : 0, span);
         if (sum > 0)
                 fprintf(f,
-                        "<p>While a voter restarted that the quorum needed, the cluster took no writes: %s, in %zu "
-                        "part%s, at most.</p>\n",
+                        "<p>The cluster took no writes while a voter that the quorum needed was restarted: at most %s, "
+                        "in %zu part%s.</p>\n",
                         span, json_array_size(gaps), json_array_size(gaps) == 1 ? "" : "s");
         else
-                fputs("<p>No member was restarted that the quorum needed: no gap in writes is known.</p>\n", f);
+                fputs("<p>No member that the quorum needed was restarted, and no gap in writes is known.</p>\n", f);
 }
 
 static void write_even_time(FILE *f, const json_t *periods) {

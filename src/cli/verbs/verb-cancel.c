@@ -52,9 +52,8 @@ static int print_canceled(const char *id, const json_t *job) {
                 print_clean(stdout, json_get_string(job, "text"));
                 putchar('\n');
         } else
-                printf("Job %s is being canceled: what it has changed is rolled back, or, where that is past, "
-                       "finished; "
-                       "what an installer has done stays. Follow it: dhetcd watch %s\n",
+                printf("Job %s is being canceled. It is rolled back, or completed if it has passed its point of no "
+                       "return. Changes by the installer stay. To follow it: dhetcd watch %s\n",
                        id, id);
         return EXIT_DONE;
 }
@@ -82,10 +81,9 @@ int verb_rollback(int argc, char **argv) {
 
         if (k == EXIT_DONE && job) {
                 nodes = json_join(json_object_get(job, "nodes"), ", ");
-                what = format(
-                        "%s: taken out of the etcd cluster again; every host gets the files back that it had before "
-                        "job %s.",
-                        nodes ?: "Its nodes", argv[1]);
+                what = format("%s will be removed from the etcd cluster again, and every host gets back the files that "
+                              "it had before job %s.",
+                              nodes ?: "Its nodes", argv[1]);
                 k = confirm(what ?: argv[1]);
         }
         if (k == EXIT_DONE)
@@ -108,7 +106,7 @@ int verb_watch(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (!running) {
-                fprintf(stderr, "No job runs. See \"dhetcd list\" for those that ended.\n");
+                fprintf(stderr, "No job is running. See \"dhetcd list\" for finished jobs.\n");
                 return args.json != JSON_OFF ? print_json(json_null()) : EXIT_DONE;
         }
         return follow_job(json_get_string(running, "job"), 0, FOLLOW_WATCH);
@@ -154,8 +152,8 @@ int verb_recover(int argc, char **argv) {
         int k;
 
         if (args.all != (argc == 1) || args.all + args.takeover + (args.without != NULL) > 1) {
-                fprintf(stderr, "dhetcd: Name the job to recover, or --all; of --all, --takeover and --without= only "
-                                "one\n");
+                fprintf(stderr, "dhetcd: Name the job to recover, or use --all. The options --all, --takeover and "
+                                "--without= exclude each other\n");
                 return EXIT_USAGE;
         }
         if (args.all)

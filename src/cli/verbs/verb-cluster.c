@@ -62,10 +62,10 @@ static void print_cluster_summary(const json_t *cluster) {
         printf("%lld of %lld voters healthy, quorum %lld: ", (long long) healthy, (long long) voters,
                (long long) quorum);
         if (json_is_true(json_object_get(cluster, "lost")))
-                puts("it is LOST; nothing can be written. Start the members that do not answer; where they never come "
-                     "back, see \"dhetcd rescue\".");
+                puts("it is LOST; nothing can be written. Start the members that do not answer. If they are "
+                     "permanently lost, see \"dhetcd rescue\".");
         else if (streq(json_get_string(cluster, "list"), "none"))
-                puts("nobody answers who knows the members. Start etcd on them (there: systemctl start dh-etcd), and "
+                puts("no endpoint returns the member list. Start etcd on the members (systemctl start dh-etcd), and "
                      "check the endpoints of the root client.");
         else if (!streq(json_get_string(cluster, "list"), "quorum"))
                 puts("a majority answers, but does not agree on a leader, or refuses this host. Check again in a few "
@@ -82,10 +82,9 @@ static void print_cluster_summary(const json_t *cluster) {
                 puts(".");
         }
         if (!streq(json_get_string(cluster, "list"), "quorum"))
-                printf("The member list is %s.\n",
-                       streq(json_get_string(cluster, "list"), "none")
-                               ? "not known: these are the members that this host's files name"
-                               : "what one member alone knows");
+                printf("The member list is %s.\n", streq(json_get_string(cluster, "list"), "none")
+                                                           ? "unknown; these are the members named in this host's files"
+                                                           : "from a single member, and may be outdated");
 }
 
 bool cluster_is_healthy(const json_t *cluster) {

@@ -41,7 +41,7 @@ int verb_config(int argc, char **argv) {
 
         r = config_load(NULL, &config, &warnings, &error);
         if (r < 0) {
-                fprintf(stderr, "dhetcd: %s. Until that is fixed, no job is taken.\n", error_text(error, r));
+                fprintf(stderr, "dhetcd: %s. No job is accepted until this is fixed.\n", error_text(error, r));
                 return EXIT_FAILED;
         }
         pager_open();

@@ -75,7 +75,7 @@ static void print_findings_summary(const json_t *findings) {
         if (unchecked > 0)
                 printf("%zu thing%s could not be checked.\n", unchecked, unchecked == 1 ? "" : "s");
         if (fixable > 0)
-                printf("\"dhetcd doctor --fix\" fixes %zu of them, as one job that is rolled back if it fails.\n",
+                printf("\"dhetcd doctor --fix\" fixes %zu of them in one job, which is rolled back if it fails.\n",
                        fixable);
 }
 
@@ -97,7 +97,7 @@ static void print_backup_age(const json_t *backup) {
         if (!backup || args.json != JSON_OFF || !args.legend) /* an older dhetcdd does not say */
                 return;
         if (made == 0) {
-                puts("No examined host has a backup; make one: dhetcd backup");
+                puts("No examined host has a backup; create one: dhetcd backup");
                 return;
         }
 
@@ -112,7 +112,8 @@ static int request_findings(sd_bus *bus, json_t **ret) {
 
         if (k == EXIT_DONE && !json_is_array(json_object_get(*ret, "findings"))) {
                 fputs("dhetcd: ", stderr);
-                print_clean(stderr, json_get_string(*ret, "error") ?: "the daemon's answer has no findings");
+                print_clean(stderr, json_get_string(*ret, "error")
+                                            ?: "the daemon's answer is invalid: it has no list of findings");
                 fputc('\n', stderr);
                 k = EXIT_FAILED;
         }

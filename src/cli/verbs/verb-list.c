@@ -42,8 +42,7 @@ static int print_jobs(json_t *jobs) {
         }
         k = table_show(columns, ELEMENTSOF(columns), jobs);
         if (args.legend)
-                printf("\n%zu job%s.%s\n", n, n == 1 ? "" : "s",
-                       n > 0 ? " See \"dhetcd show JOB\" for one of them." : "");
+                printf("\n%zu job%s.%s\n", n, n == 1 ? "" : "s", n > 0 ? " For details: dhetcd show JOB" : "");
         return k;
 }
 

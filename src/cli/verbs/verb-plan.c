@@ -112,14 +112,14 @@ static void print_totals(const json_t *v) {
         json_int_t outage = json_get_integer(v, "outage_seconds", 0);
         json_int_t most = outage_at_most(json_object_get(v, "steps"));
 
-        printf("\nAbout %lld s for all of it; ", (long long) json_get_integer(v, "seconds", 0));
+        printf("\nAbout %lld s in total; ", (long long) json_get_integer(v, "seconds", 0));
         if (outage > 0 && most > outage)
-                printf("the cluster takes no writes for about %lld s, or %lld s if the generator makes a new CA.\n",
+                printf("the cluster takes no writes for about %lld s, or %lld s if the generator creates a new CA.\n",
                        (long long) outage, (long long) most);
         else if (outage > 0)
                 printf("the cluster takes no writes for about %lld s.\n", (long long) outage);
         else if (most > 0)
-                printf("if the generator makes a new CA, the cluster takes no writes for about %lld s.\n",
+                printf("if the generator creates a new CA, the cluster takes no writes for about %lld s.\n",
                        (long long) most);
         else
                 puts("no outage is expected.");
@@ -189,7 +189,7 @@ static int print_plan(const char *kind, const json_t *v, const char *running, Pl
                 k = print_planned_steps(v);
         print_hazards(json_object_get(v, "hazards"));
         if (*running)
-                printf("Job %s runs: this one would %s.\n", running,
+                printf("Job %s is running, so this one would %s.\n", running,
                        would_wait(kind) ? "wait for its turn" : "be refused (exit code 75)");
         if (use == PLAN_SHOW && args.legend && !json_is_true(json_object_get(v, "refused")))
                 print_command(kind, v);
@@ -261,8 +261,8 @@ int verb_plan(int argc, char **argv) {
                 return plan_restore(argv + 2);
         if (argc < 1 + named + replaces + takes_nodes || (replaces && argc > 4) || (!takes_nodes && argc > 2) ||
             (named && !job_traits(kind)->previews)) {
-                fprintf(stderr, "dhetcd: The form is: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD "
-                                "NEW, plan restore BACKUP, plan defrag or plan renew\n");
+                fprintf(stderr, "dhetcd: Usage: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD NEW, "
+                                "plan restore BACKUP, plan defrag or plan renew\n");
                 return EXIT_USAGE;
         }
         if (replaces) {

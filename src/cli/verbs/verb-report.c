@@ -58,7 +58,8 @@ int verb_report(int argc, char **argv) {
         if (r >= 0)
                 journal_follow_read(journal);
         else
-                fprintf(stderr, "dhetcd: The journal cannot be read (%s); the report is without it\n", strerror(-r));
+                fprintf(stderr, "dhetcd: The journal cannot be read (%s), so the report has no journal lines\n",
+                        strerror(-r));
         changes = client_get_changes(bus, job);
         data = json_pack("{sO sO sO*}", "job", job, "lines", lines, "changes", changes);
         if (!data || json_object_set_new(data, "gaps", report_gaps(data)) < 0 ||

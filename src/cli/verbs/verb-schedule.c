@@ -36,16 +36,18 @@ static int find_dates(const char *on, uint64_t *dates, size_t n) {
         if (r > 0 && n > 1) {
                 r = calendar_dates(on, now_real(), dates, n);
                 if (r == -EINVAL) {
-                        fprintf(stderr, "dhetcd: --retry needs systemd 244 or newer; schedule it without\n");
+                        fprintf(stderr,
+                                "dhetcd: --retry needs systemd 244 or newer; schedule the addition without it\n");
                         return r;
                 }
         }
         if (r > 0)
                 return r;
         if (r == -ENOENT)
-                fprintf(stderr, "dhetcd: systemd-analyze is not installed; it is needed to work out dates\n");
+                fprintf(stderr, "dhetcd: systemd-analyze is not installed; it is needed to calculate dates\n");
         else if (r == -EINVAL)
-                fprintf(stderr, "dhetcd: '%s' is no calendar event, like 'Sat 02:00'; see systemd.time(7)\n", on);
+                fprintf(stderr,
+                        "dhetcd: '%s' is not a valid calendar event, such as 'Sat 02:00'; see systemd.time(7)\n", on);
         else if (r == 0)
                 fprintf(stderr, "dhetcd: '%s' is in the past, or never occurs\n", on);
         else
@@ -61,7 +63,7 @@ static int find_window(uint64_t from, uint64_t *ret) {
         if (!args.until)
                 return EXIT_DONE;
         if (time_of_day_after(args.until, from, &end) < 0) {
-                fprintf(stderr, "dhetcd: --until= takes a time of day, like 05:00, not '%s'\n", args.until);
+                fprintf(stderr, "dhetcd: --until= takes a time of day such as 05:00, not '%s'\n", args.until);
                 return EXIT_USAGE;
         }
         *ret = end - from;
@@ -122,9 +124,9 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
                 fprintf(stderr,
-                        "%s: scheduled%s. A date that is missed is not caught up. To remove it: dhetcd unschedule "
-                        "%s\n",
-                        all ?: "?", args.retry ? ", until it is done" : ", once", nodes[0]);
+                        "%s: scheduled%s. If the host is down at that time, the addition is skipped. To remove the "
+                        "schedule: dhetcd unschedule %s\n",
+                        all ?: "?", args.retry ? ", until it succeeds" : ", once", nodes[0]);
         return EXIT_DONE;
 }
 
@@ -166,7 +168,7 @@ int verb_schedule(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (args.rehearse && now_real() >= dates[0]) {
-                fprintf(stderr, "dhetcd: The date has passed meanwhile; nothing was scheduled\n");
+                fprintf(stderr, "dhetcd: The date has passed during the checks; nothing was scheduled\n");
                 return EXIT_FAILED;
         }
 
@@ -210,7 +212,7 @@ int schedules_print(const json_t *schedules) {
 
         json_array_foreach ((json_t *) schedules, i, schedule)
                 if (json_get_string(schedule, "unreadable")) {
-                        fputs("dhetcd: A schedule will not be run: ", stderr);
+                        fputs("dhetcd: A schedule will not run: ", stderr);
                         print_clean(stderr, json_get_string(schedule, "unreadable"));
                         fputc('\n', stderr);
                 }
@@ -271,8 +273,8 @@ static bool window_is_over(const char *until, uint64_t date) {
 
 static int report_missed(const char *node, const char *on, const char *why) {
         log_event(EVENT_JOB_MISSED, LOG_WARNING, &(EventContext){ .node = node },
-                  "The addition of etcd node %s was scheduled for '%s', and %s: nothing was begun", node, on, why);
-        fprintf(stderr, "dhetcd: Nothing was begun. To add it now: dhetcd add %s\n", node);
+                  "The addition of etcd node %s was scheduled for '%s', but %s, so it was not started", node, on, why);
+        fprintf(stderr, "dhetcd: Nothing was started. To add the node now: dhetcd add %s\n", node);
         return EXIT_FAILED;
 }
 
@@ -288,11 +290,11 @@ static int check_schedule_date(const json_t *schedule, const char *node) {
         }
         r = calendar_dates(on, now - LATE_MAX, &date, 1);
         if (r < 0)
-                return report_missed(node, on, "systemd-analyze cannot say whether that is now");
+                return report_missed(node, on, "systemd-analyze cannot tell whether that date is now");
         if (r == 0 || date > now + USEC_PER_SEC)
-                return report_missed(node, on, "this is more than a minute later");
+                return report_missed(node, on, "that date passed more than a minute ago");
         if (window_is_over(json_get_string(schedule, "until"), date))
-                return report_missed(node, on, "its window is over");
+                return report_missed(node, on, "its window has ended");
         return EXIT_DONE;
 }
 

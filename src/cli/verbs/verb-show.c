@@ -53,7 +53,7 @@ static void print_job_steps(const json_t *job) {
         putchar('\n');
         (void) table_show(columns, ELEMENTSOF(columns), steps);
         if (json_get_string(backup, "sha256"))
-                printf("\nSnapshot of etcd's data: %s, revision %" JSON_INTEGER_FORMAT ", SHA-256 %s\n",
+                printf("\nBackup of etcd's data: %s, revision %" JSON_INTEGER_FORMAT ", SHA-256 %s\n",
                        json_get_string(backup, "path") ?: "?", json_get_integer(backup, "revision", 0),
                        json_get_string(backup, "sha256"));
 }
@@ -80,7 +80,7 @@ static void print_changes(const json_t *job, const json_t *changes) {
         size_t i;
 
         if (!changes)
-                puts("\nWhich files were changed is shown to root and to operators alone.");
+                puts("\nOnly root and operators can see which files were changed.");
         json_object_foreach ((json_t *) changes, address, list) {
                 _cleanup_free_ char *host = job_host(job, address);
 
@@ -113,6 +113,6 @@ int verb_show(int argc, char **argv) {
         print_job_steps(v);
         print_changes(v, changes);
         if (args.legend)
-                printf("\nAll of its lines: journalctl DHETCD_JOB=%s\n", argv[1]);
+                printf("\nFull log: journalctl DHETCD_JOB=%s\n", argv[1]);
         return EXIT_DONE;
 }

@@ -85,10 +85,9 @@ int verb_start(int argc, char **argv) {
                 request_set("old", json_string(args.old));
         }
         if (job_traits(kind)->removes) {
-                _cleanup_free_ char *what =
-                        format("%s leaves the etcd cluster for good: its etcd is stopped and disabled, its data "
-                               "moved aside there.",
-                               argv[1]);
+                _cleanup_free_ char *what = format("%s will be permanently removed from the etcd cluster. Its etcd is "
+                                                   "stopped and disabled, and its data is moved aside.",
+                                                   argv[1]);
 
                 return ask_and_start(argv[0], what ?: argv[1], nodes);
         }

@@ -81,8 +81,8 @@ static int find_out(Trust *t) {
         }
         if (r == -ETIMEDOUT || t->offered.n == 0) {
                 fprintf(stderr,
-                        "dhetcd: %s: no ssh server answered on port %u, or it refuses us for a while; see there: "
-                        "systemctl status sshd\n",
+                        "dhetcd: %s: no ssh server answered on port %u, or it is temporarily refusing connections; on "
+                        "that host, see: systemctl status sshd\n",
                         t->address, t->config->ssh_port);
                 return EXIT_FAILED;
         }
@@ -136,15 +136,16 @@ static int refuse_changed(const Trust *t, const KnownKey *known) {
         bool pinned = known < t->known.items + t->pinned;
 
         log_event(EVENT_HOST_KEY_CHANGED, LOG_ERR, &(EventContext){ .host = t->address, .error = -EKEYREJECTED },
-                  "The ssh key of %s is not the one that is known (%s)%s: it was not trusted", t->address,
+                  "The ssh host key of %s differs from the known key (%s)%s, and was not trusted", t->address,
                   known->fingerprint, known->revoked ? ", which is revoked" : "");
         fprintf(stderr,
-                "%sdhetcd: THE KEY OF %s IS NOT THE ONE THAT IS KNOWN. Somebody may be between you and it.%s\nKnown:\n",
+                "%sdhetcd: THE SSH HOST KEY OF %s HAS CHANGED. Somebody may be intercepting the "
+                "connection.%s\nKnown:\n",
                 colour_on(2, COLOUR_RED), t->address, colour_off(2));
-        print_keys(stderr, &t->known, known->revoked ? "  (revoked among these) " : "  ");
-        fprintf(stderr, "The host that answers offers:\n");
+        print_keys(stderr, &t->known, known->revoked ? "  (one of these is revoked) " : "  ");
+        fprintf(stderr, "The host offers:\n");
         print_keys(stderr, &t->offered, "  ");
-        fprintf(stderr, "Nothing was changed. If the host got a new key, and only then, forget the old one: ");
+        fprintf(stderr, "Nothing was changed. Only if you know that the host has a new key, remove the old one: ");
         if (pinned && known->hosts[0] != '|') /* not hashed */
                 fprintf(stderr, "dhetcd trust --remove %s\n", t->address);
         else
@@ -184,8 +185,8 @@ static int confirm_keys(Trust *t) {
                 return EXIT_DONE;
         if (!isatty(STDIN_FILENO)) {
                 fprintf(stderr,
-                        "dhetcd: No terminal to ask on; nothing was changed. Name the right fingerprint: "
-                        "dhetcd trust %s --fingerprint=SHA256:…\n",
+                        "dhetcd: There is no terminal to ask for confirmation; nothing was changed. Give the expected "
+                        "fingerprint: dhetcd trust %s --fingerprint=SHA256:…\n",
                         t->address);
                 return EXIT_FAILED;
         }
@@ -236,7 +237,7 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
         if (r >= 0)
                 return EXIT_DONE;
         fprintf(stderr, "dhetcd: %s could not be changed: %s\n", path,
-                r == -EWOULDBLOCK ? "another \"dhetcd trust\" is at work; try again" : error_text(why, r));
+                r == -EWOULDBLOCK ? "another \"dhetcd trust\" is running; try again" : error_text(why, r));
         return EXIT_FAILED;
 }
 
@@ -282,7 +283,7 @@ static int pin(const Trust *t) {
                 return k;
         for (size_t i = 0; i < t->offered.n; i++)
                 log_event(EVENT_HOST_TRUSTED, LOG_NOTICE, &(EventContext){ .host = t->address },
-                          "The ssh key of %s is trusted from now on: %s %s", t->address, t->offered.items[i].type,
+                          "The ssh host key of %s is now trusted: %s %s", t->address, t->offered.items[i].type,
                           t->offered.items[i].fingerprint);
         if (!args.quiet)
                 fprintf(stderr, "%s is trusted: written to %s.\n", t->address, t->config->ssh_known_hosts_file);
@@ -305,7 +306,7 @@ static int trust_host_keys(Trust *t) {
                 if (args.fingerprint && (k = keep_named(t)) != EXIT_DONE)
                         return k;
                 if (!args.quiet)
-                        fprintf(stderr, "%s is trusted already.\n", t->address);
+                        fprintf(stderr, "%s is already trusted.\n", t->address);
                 return print_trusted(t->address, &t->known, false);
         }
         k = confirm_keys(t);
@@ -318,7 +319,7 @@ static int remove_trust(const Trust *t) {
         if (k != EXIT_DONE)
                 return k;
         log_event(EVENT_HOST_DISTRUSTED, LOG_NOTICE, &(EventContext){ .host = t->address },
-                  "The ssh key of %s is no longer trusted", t->address);
+                  "The ssh host key of %s is no longer trusted", t->address);
         return print_trusted(t->address, NULL, true);
 }
 
@@ -380,7 +381,7 @@ int verb_trust(int argc, char **argv) {
         _cleanup_free_ char *why = NULL;
 
         if (config_load(NULL, &t.config, NULL, &why) < 0) {
-                fprintf(stderr, "dhetcd: The configuration is wrong: %s\n", error_text(why, -EINVAL));
+                fprintf(stderr, "dhetcd: The configuration is invalid: %s\n", error_text(why, -EINVAL));
                 return EXIT_FAILED;
         }
         if (args.list)
@@ -388,7 +389,7 @@ int verb_trust(int argc, char **argv) {
         if (argc != 2)
                 return usage("trust needs the address of one host, or --list");
         if (args.fingerprint && (strncmp(args.fingerprint, "SHA256:", 7) != 0 || args.remove))
-                return usage("--fingerprint= takes SHA256:… as ssh-keygen -l prints it, and goes with trust HOST only");
+                return usage("--fingerprint= takes SHA256:… as printed by ssh-keygen -l, and only with trust HOST");
         if (client_check_names() != EXIT_DONE)
                 return EXIT_FAILED;
         if (address_check(t.address) < 0) {
@@ -398,7 +399,8 @@ int verb_trust(int argc, char **argv) {
                 return EXIT_FAILED;
         }
         if (geteuid() != 0) {
-                fprintf(stderr, "dhetcd: Only root may change %s; run it as root\n", t.config->ssh_known_hosts_file);
+                fprintf(stderr, "dhetcd: Only root may change %s; run the command as root\n",
+                        t.config->ssh_known_hosts_file);
                 return EXIT_FAILED;
         }
         t.name = known_host_name(t.address, t.config->ssh_port);

@@ -18,9 +18,9 @@ int cluster_cnf_role(const char *text, char **ret, char **reterr) {
         bool value = streq(text + n, "") || streq(text + n, "=true");
 
         if (n == 0 || n > ROLES_MAX || (!value && !streq(text + n, "=false")))
-                return fail(reterr, -EINVAL, "'%s' is no role: write it like QUERY or QUERY=false", SHORT(text));
+                return fail(reterr, -EINVAL, "'%s' is not a valid role; write it as QUERY or QUERY=false", SHORT(text));
         if (strncmp(text, "ETCD", n) == 0 && n == 4 && !value)
-                return fail(reterr, -EINVAL, "The nodes that are added are etcd nodes: ETCD=false cannot be");
+                return fail(reterr, -EINVAL, "ETCD=false is not allowed, because the added nodes are etcd nodes");
         *ret = format("%.*s=%s", (int) n, text, value ? "true" : "false");
         return *ret ? 0 : -ENOMEM;
 }
@@ -210,13 +210,13 @@ static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfRes
 
         if (unknown)
                 return fail(reterr, -ENXIO,
-                            "%s has no host name here, and may be node %u, since %s. Give the node's name with the "
-                            "address, as NAME=%s",
+                            "%s has no host name on this host, and may be node %u, because %s. Give the node's name "
+                            "with the address, as NAME=%s",
                             address, unknown->number, unknown->unresolved, address);
         if (cluster_cnf_domain(c))
                 return fail(reterr, -ENXIO,
-                            "%s has no host name here, and the installer needs one in %s. Give the node's name with "
-                            "the address, as NAME=%s",
+                            "%s has no host name on this host, and the installer needs one in %s. Give the node's name "
+                            "with the address, as NAME=%s",
                             address, SHORT(cluster_cnf_domain(c)), address);
         *ret = strdup(address);
         return *ret ? 0 : -ENOMEM;
@@ -251,7 +251,7 @@ static int new_host_parse(const char *text, NewHost *ret, char **reterr) {
                         return -ENOMEM;
         }
         if ((equals && !address) || (ret->name && !cnf_host_is_valid(ret->name)))
-                return fail(reterr, -EINVAL, "'%s' is neither an address nor the name of a host", SHORT(text));
+                return fail(reterr, -EINVAL, "'%s' is neither an address nor a host name", SHORT(text));
         if (address && address_check(address) < 0)
                 return fail(reterr, -EINVAL, "%s cannot be the address of a node", address);
         return 0;
@@ -277,7 +277,7 @@ static int add_unnamed(ClusterCnf **c, unsigned number, const NewHost *h, const 
                 return fail(reterr, -EINVAL, "its nodes name their hosts in DH_NODE_n_%s, not in DH_NODE_n_%s",
                             (*c)->host_key, given_key);
         if ((*c)->host_key && address_check(cluster_cnf_host(*c, 1)) >= 0 && !h->address)
-                return fail(reterr, -EINVAL, "the nodes that are there are named like %s, and %s is not",
+                return fail(reterr, -EINVAL, "the existing nodes are named like %s, but %s is not",
                             cluster_cnf_host(*c, 1), host);
 
         key = strdup(given_key ?: (*c)->host_key);
@@ -333,7 +333,7 @@ static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, ch
                 return fail(reterr, -EINVAL, "%s is node %u, which has %s and not %s", h->name, node->number,
                             node->addresses ? *node->addresses : SHORT(node->route), h->address);
         if (node->etcd && !learns)
-                return fail(reterr, -EINVAL, "%s is there already, as etcd node %u", h->address ?: h->name,
+                return fail(reterr, -EINVAL, "%s is already listed, as etcd node %u", h->address ?: h->name,
                             node->number);
         if (learns) {
                 r = set_value(c, node->number, "INSTALLER_ROUTE", h->address, reterr);
@@ -405,7 +405,7 @@ int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, char 
         int r;
 
         if (key && (key[strspn(key, key_characters)] != '\0' || *key == '\0' || strncmp(key, "ROLE_", 5) == 0))
-                return fail(reterr, -EINVAL, "'%s' is no key of a node that names a host", SHORT(key));
+                return fail(reterr, -EINVAL, "'%s' is not a node key that names a host", SHORT(key));
         r = begin_edit(c, a->hosts, &now, reterr);
         if (r < 0)
                 return r;
@@ -438,8 +438,9 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
         if (!node)
                 return fail(reterr, -EINVAL, "%s is not one of its nodes", SHORT(host));
         if (!node->etcd && !removal->all_roles)
-                return fail(reterr, -EINVAL, "%s is node %u, which is not an etcd node; --all-roles removes it whole",
-                            SHORT(host), node->number);
+                return fail(reterr, -EINVAL,
+                            "%s is node %u, which is not an etcd node; --all-roles removes it entirely", SHORT(host),
+                            node->number);
 
         if (node->other_roles && !removal->all_roles)
                 return set_value(c, node->number, "ROLE_ETCD", "false", reterr);

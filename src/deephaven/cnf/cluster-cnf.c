@@ -160,8 +160,9 @@ static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_
         n = split_node_key(e.key, &e.suffix);
         e.node = n > 0 ? (unsigned) n : 0;
         grown[c->n_entries++] = e;
-        return n < 0 ? find(c, !e.generated, e.line, "%s is no DH_NODE_n_… with n from 1 to %u, written without zeros",
-                            e.key, CNF_NODES_MAX)
+        return n < 0 ? find(c, !e.generated, e.line,
+                            "%s is not of the form DH_NODE_n_…, with n from 1 to %u and no leading zeros", e.key,
+                            CNF_NODES_MAX)
                      : 0;
 }
 
@@ -202,7 +203,7 @@ static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
 
         for (const char *p = line; *p; p++)
                 if (((unsigned char) *p < ' ' && !strchr("\t\r\n", *p)) || *p == 0x7f)
-                        return find(c, true, number, "it holds a control character");
+                        return find(c, true, number, "it contains a control character");
         r = skip_line_prefix(c, number, &text);
         if (r < 0)
                 return r;
@@ -229,7 +230,7 @@ static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
                         return find(c, true, number,
                                     "a node's key must be written as KEY=value, with nothing before the key and no "
                                     "space around \"=\"; a comment begins with \"#\"");
-                return find(c, false, number, "it is neither a comment nor KEY=value; it is kept as it is");
+                return find(c, false, number, "it is neither a comment nor KEY=value, and is kept unchanged");
         }
         if (strncasecmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) == 0 &&
             strncmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) != 0)
@@ -237,11 +238,12 @@ static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
 
         value = parse_cnf_value(text + key_size + 1, &quote);
         if (!value)
-                return find(c, true, number, "the value of %.*s does not end in this line, or is quoted only in parts",
+                return find(c, true, number, "the value of %.*s does not end in this line, or is only partly quoted",
                             (int) key_size, text);
         if (!ends_well(text + key_size + 1, quote)) {
                 free(value);
-                return find(c, true, number, "the value of %.*s is not all: quote it", (int) key_size, text);
+                return find(c, true, number, "the value of %.*s is followed by more text; put it in quotes",
+                            (int) key_size, text);
         }
         return add_cnf_entry(c,
                              (CnfEntry){ .line = number,
@@ -381,19 +383,20 @@ static int check_entry(ClusterCnf *c, size_t i) {
 
         for (size_t k = 0; k < i; k++)
                 if (streq(c->entries[k].key, e->key) && c->entries[k].generated == e->generated)
-                        return find(c, e->node > 0 && !e->generated, e->line, "%s is there twice, in line %zu too",
+                        return find(c, e->node > 0 && !e->generated, e->line, "%s is set twice, also in line %zu",
                                     e->key, c->entries[k].line);
         if (e->node == 0)
                 return 0;
         if (e->generated && strncmp(e->suffix, "ROLE_", 5) == 0 && e->node > c->n_nodes)
-                return find(c, true, e->line,
-                            "node %u is only in the part that the installer generates and that is dropped: move its "
-                            "lines above " COUNT_KEY "=",
-                            e->node);
+                return find(
+                        c, true, e->line,
+                        "node %u appears only in the generated part, which is dropped; move its lines above " COUNT_KEY
+                        "=",
+                        e->node);
         if (e->generated)
                 return 0;
         if (strpbrk(e->value, e->quote ? "$`\\" : "$`\\;&|<>()*?"))
-                return find(c, true, e->line, "the value of %s is for a shell; write it out", e->key);
+                return find(c, true, e->line, "the value of %s needs shell expansion; write the literal value", e->key);
         if (e->quote == '\'')
                 return find(c, true, e->line, "the value of %s is in single quotes; the installer allows only \"",
                             e->key);
@@ -406,7 +409,7 @@ static int check_entry(ClusterCnf *c, size_t i) {
                 return find(c, true, e->line, "%s must be true or false, not '%s'", e->key, SHORT(e->value));
         if (memchr(after, '#', (size_t) (c->text + e->next_line - after)))
                 return find(c, false, e->line,
-                            "the installer's jar may take the comment for part of %s: give it a line of its own",
+                            "the installer's jar may read the comment as part of %s; put the comment on its own line",
                             e->key);
         return 0;
 }
@@ -423,14 +426,14 @@ static int check_nodes(ClusterCnf *c) {
         int r = 0;
 
         if (c->n_nodes == 0)
-                return find(c, true, 0, "it has no node: there is no DH_NODE_1_…%s",
+                return find(c, true, 0, "it has no nodes: DH_NODE_1_… is missing%s",
                             cluster_cnf_has_generated(c) ? " above " COUNT_KEY "=" : "");
         for (unsigned n = 1; n <= c->n_nodes && r >= 0; n++) {
                 if (!has_node(c, n))
-                        r = find(c, true, 0, "there is a DH_NODE_%u_… but no DH_NODE_%u_…: the numbers have a gap",
+                        r = find(c, true, 0, "DH_NODE_%u_… exists but DH_NODE_%u_… does not; the numbers have a gap",
                                  c->n_nodes, n);
                 else if (!cluster_cnf_value(c, n, "NAME"))
-                        r = find(c, false, 0, "there is no DH_NODE_%u_NAME, which the installer requires", n);
+                        r = find(c, false, 0, "DH_NODE_%u_NAME is missing, and the installer requires it", n);
                 etcd += cluster_cnf_is_etcd(c, n);
         }
         if (r >= 0 && etcd == 0)
@@ -467,7 +470,7 @@ static int check_cnf(ClusterCnf *c) {
                 find_host_key(c);
         if (r >= 0 && cluster_cnf_generated_check(c) == -EDOM)
                 r = find(c, false, c->generated_line,
-                         "the installer generated the lines from here on for other nodes than those above: run it "
+                         "the generated lines from here on are for other nodes than those above; run the installer "
                          "again");
         return r;
 }
@@ -484,7 +487,7 @@ int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **re
                 return fail(reterr, -EINVAL,
                             "it is saved as UTF-16, which the installer cannot read: save it as UTF-8");
         if (memchr(data, '\0', size))
-                return fail(reterr, -EINVAL, "it is no text: it holds a NUL");
+                return fail(reterr, -EINVAL, "it is not a text file: it contains a NUL byte");
         c->text = strndup(data, size);
         if (!c->text)
                 return -ENOMEM;

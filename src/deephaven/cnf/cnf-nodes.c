@@ -195,7 +195,7 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
 
                 r = now_boot() < deadline ? resolver->addresses_of(*spelling, &found) : -EAGAIN;
                 if (r == -EAGAIN)
-                        reason = "cannot be looked up: the name service does not answer";
+                        reason = "cannot be resolved: the name service does not answer";
                 if (r == -EAGAIN || r == -ENOENT)
                         continue;
                 if (r < 0)

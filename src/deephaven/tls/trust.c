@@ -112,7 +112,7 @@ int trust_edit_apply(const TrustEdit *e, const char *text, char **ret, TrustChan
                         return r;
         }
         if (strlen(edited) > PEM_SIZE_MAX)
-                return fail(reterr, -EFBIG, "it would grow above %u bytes", PEM_SIZE_MAX);
+                return fail(reterr, -EFBIG, "it would grow beyond %u bytes", PEM_SIZE_MAX);
 
         *ret = TAKE_PTR(edited);
         *ret_changes = changes;

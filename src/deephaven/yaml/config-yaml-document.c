@@ -134,7 +134,7 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, char **reterr) {
         right = !tag || text_wanted || (streq(type, "int") && json_is_integer(*ret)) ||
                 (streq(type, "float") && json_is_number(*ret)) || (streq(type, "bool") && json_is_boolean(*ret)) ||
                 (streq(type, "null") && json_is_null(*ret));
-        return right ? 0 : bad_yaml(&event->start_mark, "the value is not what its tag says", reterr);
+        return right ? 0 : bad_yaml(&event->start_mark, "the value does not match its tag", reterr);
 }
 
 static int add_anchor(Builder *b, const char *name, json_t *value, size_t n_values, size_t entry) {
@@ -161,7 +161,7 @@ static int read_alias(Builder *b, const yaml_event_t *event, json_t **ret, char 
                 if (streq(b->anchors[i - 1].name, name))
                         anchor = &b->anchors[i - 1];
         if (!anchor)
-                return bad_yaml(&event->start_mark, "the alias has no anchor before it", reterr);
+                return bad_yaml(&event->start_mark, "the alias refers to an undefined anchor", reterr);
 
         entry = anchor->entry < SIZE_MAX ? &b->document->entries[anchor->entry] : NULL;
         if (entry && !entry->anchor) {
@@ -223,7 +223,7 @@ static int take_key(Builder *b, const yaml_event_t *event, char **reterr) {
         if (streq(level->key, MERGE)
                     ? json_object_get(level->merged, MERGE) != NULL
                     : json_object_get(level->container, level->key) && !json_object_get(level->merged, level->key))
-                return fail(reterr, -EEXIST, "line %zu: the key '%s' is there a second time; remove one of the two",
+                return fail(reterr, -EEXIST, "line %zu: the key '%s' appears twice; remove one of them",
                             event->start_mark.line + 1, level->key);
         return b->depth == 1 ? add_yaml_entry(b, event, level->key) : 0;
 }
@@ -240,7 +240,7 @@ static int merge(Level *level, const json_t *from, const yaml_mark_t *mark, char
                         continue;
                 if (json_object_get(level->container, key))
                         return fail(reterr, -EBADMSG,
-                                    "line %zu: '<<' brings the key '%s', which is there already; move '<<' to the "
+                                    "line %zu: '<<' merges the key '%s', which is already set; move '<<' to the "
                                     "beginning of its mapping",
                                     mark->line + 1, key);
                 if (json_object_set(level->container, key, value) < 0 ||
@@ -402,7 +402,7 @@ static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
                 if (!yaml_parser_parse(parser, &event)) {
                         if (parser->error == YAML_MEMORY_ERROR)
                                 return -ENOMEM;
-                        return bad_yaml(&parser->problem_mark, parser->problem ?: "not YAML", reterr);
+                        return bad_yaml(&parser->problem_mark, parser->problem ?: "invalid YAML", reterr);
                 }
                 owner = &event;
 
@@ -412,7 +412,7 @@ static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
                 end = event.type == YAML_STREAM_END_EVENT;
         }
 
-        return b->document->value ? 0 : fail(reterr, -EBADMSG, "the file has no keys at all");
+        return b->document->value ? 0 : fail(reterr, -EBADMSG, "the file has no keys");
 }
 
 int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, char **reterr) {

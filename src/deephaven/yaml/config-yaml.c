@@ -204,7 +204,7 @@ static int append_entry(ClusterEntries *e, const char *s, size_t length, char **
                 return fail(reterr, -EINVAL, "initial-cluster: entry '%.*s' is not NAME=PEER-URL", (int) length, s);
         for (size_t i = 0; i < e->n; i++)
                 if (is_text(e->items[i].peer_url, equals + 1, s + length))
-                        return fail(reterr, -EEXIST, "initial-cluster: '%s' is there twice", e->items[i].peer_url);
+                        return fail(reterr, -EEXIST, "initial-cluster: '%s' appears twice", e->items[i].peer_url);
         for (size_t i = 0; i < e->n; i++)
                 if (is_text(e->items[i].name, s, equals))
                         return 0;

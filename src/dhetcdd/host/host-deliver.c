@@ -25,18 +25,18 @@ static int deliver_backup(HostOperation *op, const char *folder) {
         if (!path)
                 return -ENOMEM;
         if (base64_decode(op->request.deliver.backup, &data, &size) < 0)
-                return host_operation_refuse(op, "a part of a backup has an offset, and its bytes as Base64");
+                return host_operation_refuse(op, "a part of a backup must be valid Base64");
 
         r = mkdir_durable(folder, 0700);
         if (r < 0)
-                return fail(&op->why, r, "%s cannot be made: %s", folder, strerror(-r));
+                return fail(&op->why, r, "%s cannot be created: %s", folder, strerror(-r));
         if (offset == 0)
                 (void) unlink(path);
         fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
         if (fd < 0 || fstat(fd, &st) < 0)
                 return fail(&op->why, -errno, "%s cannot be written: %s", path, strerror(errno));
         if (offset > st.st_size || st.st_nlink != 1)
-                return host_operation_refuse(op, "the parts of a backup come in order, from its beginning");
+                return host_operation_refuse(op, "the parts of a backup must be sent in order, starting at offset 0");
 
         r = lseek(fd, (off_t) offset, SEEK_SET) < 0 ? -errno : write_all(fd, data, size);
         if (r < 0)
@@ -61,10 +61,10 @@ int host_do_deliver(HostOperation *op) {
 
         r = text ? base64_decode(text, &data, &size) : -EINVAL;
         if (r < 0 || size == 0 || size > PACKAGE_SIZE_MAX)
-                return host_operation_refuse(op, "a package has 1 to %u bytes, as Base64", PACKAGE_SIZE_MAX);
+                return host_operation_refuse(op, "a package must have 1 to %u bytes, encoded as Base64",
+                                             PACKAGE_SIZE_MAX);
         if (digest_bytes(data, size, actual) < 0 || !streq(actual, digest))
-                return host_operation_refuse(op,
-                                             "the package did not arrive as it was sent: its SHA-256 is another one");
+                return host_operation_refuse(op, "the package was corrupted in transit: its SHA-256 does not match");
 
         r = mkdir_durable(folder, 0700);
         if (r >= 0)
@@ -72,6 +72,6 @@ int host_do_deliver(HostOperation *op) {
         explicit_bzero(data, size);
         if (r < 0)
                 return fail(&op->why, r, "%s cannot be written: %s", path, strerror(-r));
-        host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, digest, "The configuration package has arrived");
+        host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, digest, "Received the configuration package");
         return 0;
 }

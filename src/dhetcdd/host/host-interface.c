@@ -109,7 +109,7 @@ static void host_operation_start(HostOperation *op, sd_bus_message *m) {
                 return;
         }
         if (r == 0 && (running || count_operations(op->host) > OPERATIONS_MAX))
-                r = fail(&op->why, -EBUSY, "too many callers wait for an answer");
+                r = fail(&op->why, -EBUSY, "too many callers are waiting for an answer");
         if (r == 0 && op->method->run) {
                 r = op->method->run(op);
                 r = r < 0 ? r : 1;

@@ -31,7 +31,7 @@ static int write_json(HostOperation *op, const char *path, const json_t *v) {
         _cleanup_free_ char *dir = host_job_dir(op->job);
         int r = dir ? mkdir_durable(dir, 0700) : -ENOMEM;
 
-        return r < 0 ? fail(&op->why, r, "%s cannot be made: %s", dir ?: DHETCD_HOST_DIR, strerror(-r))
+        return r < 0 ? fail(&op->why, r, "%s cannot be created: %s", dir ?: DHETCD_HOST_DIR, strerror(-r))
                      : json_file_write(path, v, &op->why);
 }
 
@@ -46,9 +46,11 @@ int host_room_keep(const char *job, char **reterr) {
         if (r >= 0)
                 r = reserve_space(own, ROOM);
         if (r < 0)
-                return fail(reterr, r, "no room of %u KiB can be kept in %s: %s", ROOM / 1024, dir, strerror(-r));
+                return fail(reterr, r, "%u KiB of disk space cannot be reserved in %s: %s", ROOM / 1024, dir,
+                            strerror(-r));
         r = reserve_space(etc, ROOM);
-        return r < 0 ? fail(reterr, r, "no room of %u KiB can be kept in %s: %s", ROOM / 1024, CONFIG_DIR, strerror(-r))
+        return r < 0 ? fail(reterr, r, "%u KiB of disk space cannot be reserved in %s: %s", ROOM / 1024, CONFIG_DIR,
+                            strerror(-r))
                      : 0;
 }
 
@@ -69,17 +71,17 @@ static int busy(HostOperation *op, const HostLock *lock) {
         if (localtime_r(&seconds, &tm))
                 strftime(when, sizeof(when), "%F %T %Z", &tm);
         op->error_name = DHETCD_ERROR_BUSY;
-        return fail(&op->why, -EBUSY, "locked by job %s of %s since %s; see there: dhetcd show %s", lock->job,
+        return fail(&op->why, -EBUSY, "locked by job %s of %s since %s; on that host, see: dhetcd show %s", lock->job,
                     lock->coordinator, when, lock->job);
 }
 
 static int taken_over(HostOperation *op, const char *coordinator, const char *outcome) {
         op->error_name = DHETCD_ERROR_TAKEN_OVER;
         if (outcome)
-                return fail(&op->why, -ESTALE, "job %s was taken over by %s and ended there: %s", op->job, coordinator,
-                            outcome);
-        return fail(&op->why, -ESTALE, "job %s is worked on by %s now; see there: dhetcd show %s", op->job, coordinator,
-                    op->job);
+                return fail(&op->why, -ESTALE, "job %s was taken over by %s, and has ended on that host: %s", op->job,
+                            coordinator, outcome);
+        return fail(&op->why, -ESTALE, "job %s is now run by %s; on that host, see: dhetcd show %s", op->job,
+                    coordinator, op->job);
 }
 
 /* Nobody goes on with a job that another host has ended: neither this one nor those of `lost`, an array. */
@@ -89,7 +91,7 @@ static int check_outcome(HostOperation *op, const json_t *lost) {
 
         if (!ended || (by && (streq(by, op->by) || json_has_string(lost, by))))
                 return 0;
-        return taken_over(op, by ?: "another host", json_get_string(ended, "outcome") ?: "see there");
+        return taken_over(op, by ?: "another host", json_get_string(ended, "outcome") ?: "see that host");
 }
 
 bool host_lock_was_taken(const HostOperation *op) {
@@ -150,7 +152,7 @@ static int keep_other(HostOperation *op, const char *instead_of) {
 static int check_not_ended(HostOperation *op) {
         _cleanup_json_ json_t *ended = host_outcome_read(op->job);
 
-        return ended ? host_operation_refuse(op, "job %s has ended here", op->job) : 0;
+        return ended ? host_operation_refuse(op, "job %s has already ended on this host", op->job) : 0;
 }
 
 int host_do_lock(HostOperation *op) {
@@ -162,7 +164,8 @@ int host_do_lock(HostOperation *op) {
         if (!op->job || !coordinator || address_check(coordinator) < 0 ||
             (instead_of && !job_id_is_valid(instead_of)) ||
             (plan && !streq(json_get_string(json_object_get(plan, "job"), "job"), op->job)))
-                return host_operation_refuse(op, "a lock has a job, the address of its host, and that job's plan");
+                return host_operation_refuse(op,
+                                             "Lock needs a job, the address of the job's host, and that job's plan");
         r = instead_of ? keep_other(op, instead_of) : 0;
         if (r == 0) {
                 r = check_lock_owner(op);
@@ -220,7 +223,8 @@ int host_do_take_lock(HostOperation *op) {
         int r;
 
         if (!op->job || !coordinator || address_check(coordinator) < 0 || json_array_size(lost) == 0)
-                return host_operation_refuse(op, "a lock is taken for a job, from some hosts to another");
+                return host_operation_refuse(op,
+                                             "TakeLock needs a job, the lost hosts, and the address of the new host");
         plan = host_plan_read(op->job);
         ended = host_outcome_read(op->job);
         r = host_lock_read(&lock, &op->why);
@@ -253,8 +257,8 @@ int host_do_take_lock(HostOperation *op) {
                 r = write_lock(op, coordinator);
         if (r < 0)
                 return r;
-        host_operation_event(op, EVENT_JOB_TAKEN_OVER, LOG_NOTICE, NULL, "Job %s is worked on by %s from now on",
-                             op->job, coordinator);
+        host_operation_event(op, EVENT_JOB_TAKEN_OVER, LOG_NOTICE, NULL, "Job %s is now run by %s", op->job,
+                             coordinator);
         return 0;
 }
 
@@ -297,7 +301,7 @@ int host_do_unlock(HostOperation *op) {
         int r, locked;
 
         if (!op->job || (how && !streq(how, "succeeded") && !streq(how, "rolled-back")))
-                return host_operation_refuse(op, "a job ends as succeeded or rolled-back");
+                return host_operation_refuse(op, "Unlock needs a job, whose outcome must be succeeded or rolled-back");
         locked = check_lock_owner(op);
         if (locked < 0 && (locked != -EBUSY || host_lock_was_taken(op)))
                 return locked;
@@ -331,7 +335,7 @@ int host_do_recall(HostOperation *op) {
         int r;
 
         if (!plan || !own)
-                return host_operation_refuse(op, "which job?");
+                return host_operation_refuse(op, "Recall needs a job");
         outcome = host_outcome_read(op->job);
         r = host_lock_read(&lock, &op->why);
         if (r < 0)

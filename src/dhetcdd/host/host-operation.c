@@ -63,19 +63,19 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
         op->step = json_get_string(op->json, "step");
         op->by = json_get_string(op->json, "by");
         if (op->job ? !job_id_is_valid(op->job) : needs_job)
-                return fail(reterr, -EINVAL, "'%s' is not the ID of a job", SHORT(op->job ?: ""));
+                return fail(reterr, -EINVAL, "'%s' is not a valid job ID", SHORT(op->job ?: ""));
         if (op->step ? !step_is_valid(op->step) : (op->method->flags & METHOD_CHANGES) != 0)
-                return fail(reterr, -EINVAL, "'%s' is not the name of a step", SHORT(op->step ?: ""));
+                return fail(reterr, -EINVAL, "'%s' is not a valid step name", SHORT(op->step ?: ""));
 
         if (json_get_integer(op->json, "timeout", 0) < 0 ||
             json_get_integer(op->json, "timeout", 0) > (json_int_t) TIMEOUT_MAX)
-                return fail(reterr, -EINVAL, "a call may take six hours at most");
+                return fail(reterr, -EINVAL, "the timeout of a call must be at most six hours");
         /* These are ours to say. */
         (void) json_object_del(op->json, "admin");
         (void) json_object_del(op->json, "again");
         (void) json_object_del(op->json, "host");
         if (op->by && address_check(op->by) < 0)
-                return fail(reterr, -EINVAL, "'%s' is not the address of a host", SHORT(op->by));
+                return fail(reterr, -EINVAL, "'%s' is not a valid host address", SHORT(op->by));
 
         r = host_request_read(op->method->name, op->json, &op->request, reterr);
         if (r < 0)
@@ -176,7 +176,7 @@ void host_operation_end(HostOperation *op, int r) {
         host_operation_unlink(op);
         /* On the job's own host its worker logs it. */
         if (r < 0 && (op->method->flags & METHOD_CHANGES) && !(op->by && address_is_local(op->by) > 0))
-                host_operation_event(op, EVENT_WARNING, LOG_WARNING, NULL, "%s failed: %s", op->method->name,
+                host_operation_event(op, EVENT_CALL_FAILED, LOG_WARNING, NULL, "%s failed: %s", op->method->name,
                                      error_text(op->why, r));
         HOST_FAILPOINT(op, "after-done");
         if (op->method->flags & METHOD_TELLS_ADMIN) {

@@ -21,7 +21,8 @@ static int read_process_answer(HostOperation *op) {
         if (op->process.canceled)
                 return fail(&op->why, -ECANCELED, "the job is being rolled back");
         if (r == -ENODATA)
-                return fail(&op->why, -EIO, "dhetcd-host ended without an answer; see there: journalctl -u dhetcdd");
+                return fail(&op->why, -EIO,
+                            "dhetcd-host ended without an answer; on that host, see: journalctl -u dhetcdd");
         return r < 0 ? r : method_answer(result, &op->answer, &op->why);
 }
 
@@ -61,7 +62,7 @@ static int check_undo(HostOperation *op) {
         for (HostOperation *i = op->host->operations; i; i = i->next)
                 if (r == 0 && (i->method->flags & METHOD_UNDOES) && streq(i->job, op->job))
                         r = 1;
-        return r <= 0 ? r : host_operation_refuse(op, "job %s is being rolled back here", op->job);
+        return r <= 0 ? r : host_operation_refuse(op, "job %s is being rolled back on this host", op->job);
 }
 
 static int spawn_host_process(HostOperation *op) {

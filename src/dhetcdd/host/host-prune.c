@@ -67,7 +67,7 @@ static int forget_unfinished(const char *job, char **reterr) {
                 r = path ? remove_tree(path) : -ENOMEM;
         }
         if (r < 0)
-                return fail(reterr, r, "%s cannot be tidied up: %s", dir, strerror(-r));
+                return fail(reterr, r, "%s cannot be cleaned up: %s", dir, strerror(-r));
         return snapshot_remove_unfinished(snapshots, reterr);
 }
 
@@ -82,6 +82,6 @@ void host_prune(HostService *h, const char *released) {
         if (r >= 0)
                 r = forget_old(h, old, &why);
         if (r < 0)
-                log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .error = r },
-                          "What old jobs left on this host could not be removed: %s", error_text(why, r));
+                log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .error = r },
+                          "The files of old jobs could not be removed from this host: %s", error_text(why, r));
 }

@@ -33,7 +33,7 @@ static int add_job(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char *
         if (q->gather)
                 manager_gather_begin(m, *ret);
         STRV_FOREACH (warning, q->warnings)
-                log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = (*ret)->id }, "%s", *warning);
+                log_event(EVENT_SETTING_IGNORED, LOG_WARNING, &(EventContext){ .job = (*ret)->id }, "%s", *warning);
         return 0;
 }
 
@@ -63,7 +63,7 @@ int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus
         if (r >= 0)
                 r = manager_gather_join(m, q, uid, &j, &text);
         if (r == 0 && !q->wait) {
-                r = manager_refuse_while_busy(m, q->kind == JOB_ADD ? " or leave out --no-wait" : "", error);
+                r = manager_refuse_while_busy(m, q->kind == JOB_ADD ? " or omit --no-wait" : "", error);
                 if (r < 0)
                         return r;
         }
@@ -104,15 +104,15 @@ static int read_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s: %s", id, json_get_string(other, "text"));
         if (json_get_string(other, "release"))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "Job %s has ended, and a job of dhetcd 0.1.0 can only be shown. To take a "
-                                         "node out of the cluster: dhetcd remove ADDRESS",
+                                         "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown. To remove a "
+                                         "node from the cluster: dhetcd remove ADDRESS",
                                          id);
         if (json_get_string(other, "unreadable"))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s cannot be read: %s", id,
                                          json_get_string(other, "text"));
         if (other)
                 return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "This is %s", json_get_string(other, "text"));
-        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "There is no job '%s'; see \"dhetcd list\"",
+        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "Job '%s' was not found; see \"dhetcd list\"",
                                  SHORT(id));
 }
 
@@ -148,10 +148,10 @@ static int method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_err
                 return r;
 
         if (!job_state_is_open(j->state))
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s has ended already: %s", j->id,
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s has already ended: %s", j->id,
                                          job_state_to_string(j->state));
         if (j->revert)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is being rolled back already", j->id);
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is already being rolled back", j->id);
         manager_cancel_job(m, j);
         return sd_bus_reply_method_return(message, NULL);
 }
@@ -176,16 +176,15 @@ static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) 
                                          job_state_to_string(j->state), j->id);
         if (j->state == JOB_STUCK)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "Job %s is stuck; end it first: dhetcd recover %s", j->id, j->id);
+                                         "Job %s is stuck; recover it first: dhetcd recover %s", j->id, j->id);
         r = dir ? txn_log_read(dir, &records, NULL, &text) : -ENOMEM;
         if (r < 0)
                 return manager_set_error(error, r, text);
         state = txn_state_of(records);
         if (j->state == JOB_RESCUED || state == TXN_EMPTY || state == TXN_ROLLED_BACK ||
             (txn_state_is_final(state) && !txn_was_committed(records)))
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "Job %s is %s: nothing of it is left to roll back", j->id,
-                                         job_state_to_string(j->state));
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is %s: there is nothing to roll back",
+                                         j->id, job_state_to_string(j->state));
         return 0;
 }
 
@@ -240,9 +239,10 @@ int manager_answer_recover_job(Manager *m, sd_bus_message *message, bool has_wit
         if (j->state == JOB_STUCK)
                 manager_recover_job(m, j, /* retry= */ false, *without ? without : NULL);
         else if (*without && j->state == JOB_RUNNING)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "Job %s still tries to reach its hosts; only a stuck one leaves one out",
-                                         j->id);
+                return sd_bus_error_setf(
+                        error, DHETCD_ERROR_REFUSED,
+                        "Job %s is still trying to reach its hosts; a host can be left out only when the job is stuck",
+                        j->id);
         else if (j->state != JOB_RUNNING)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is %s: there is nothing to recover",
                                          j->id, job_state_to_string(j->state));
@@ -269,9 +269,8 @@ int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_hand
                                 r = strv_append(&nodes, *node);
         if (r >= 0)
                 r = manager_ask(m, message, POLKIT_ROLLBACK, nodes,
-                                (const char *const[]){
-                                        POLKIT_MESSAGE,
-                                        "Authentication is required to try all jobs that are stuck again.", NULL },
+                                (const char *const[]){ POLKIT_MESSAGE,
+                                                       "Authentication is required to retry all stuck jobs.", NULL },
                                 self, error);
         if (r != 0)
                 return r;

@@ -138,9 +138,9 @@ static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdat
         if (nodes) {
                 sort(nodes, ids, strv_length(nodes));
                 if (set_nodes(m, j, &nodes, &error) < 0)
-                        log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id },
+                        log_event(EVENT_JOB_NOTE, LOG_WARNING, &(EventContext){ .job = j->id },
                                   "The nodes of job %s are added in the order in which they were requested: %s", j->id,
-                                  error ?: "memory ran out");
+                                  error ?: "out of memory");
         }
         j->gathers = false;
         manager_kick(m);
@@ -184,7 +184,7 @@ int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, c
         if (r < 0)
                 return r;
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id },
-                  "Job %s: etcd node %s is part of it, too, requested by %s", j->id, text, j->user ?: "?");
+                  "Job %s: etcd node %s was added to the job, requested by %s", j->id, text, j->user ?: "?");
         *ret = j;
         return 1;
 }

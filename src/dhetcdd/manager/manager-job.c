@@ -67,7 +67,7 @@ int manager_add_job(Manager *m, Job *j, char **reterr) {
         if (!what)
                 return -ENOMEM;
         if (job_queue_open(&m->queue) >= JOB_QUEUE_OPEN_MAX)
-                return fail(reterr, -EXFULL, "%u jobs wait already; see \"dhetcd list\"", JOB_QUEUE_OPEN_MAX);
+                return fail(reterr, -EXFULL, "%u jobs are already queued; see \"dhetcd list\"", JOB_QUEUE_OPEN_MAX);
         r = job_set_text(j, "queued");
         if (r < 0)
                 return r;
@@ -75,9 +75,9 @@ int manager_add_job(Manager *m, Job *j, char **reterr) {
         if (r < 0) { /* the caller learns that there is no such job: none may turn up later */
                 k = job_remove_refused(m->jobs_dir, j->id);
                 if (k < 0)
-                        log_event(EVENT_WARNING, LOG_ERR, &(EventContext){ .job = j->id, .error = k },
-                                  "Job %s was not taken, and %s/%s cannot be removed (%s): the next start of dhetcdd "
-                                  "may run it. Remove it: rm -r %s/%s",
+                        log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){ .job = j->id, .error = k },
+                                  "Job %s was not accepted, but %s/%s cannot be removed (%s), so the next start of "
+                                  "dhetcdd may run it. Remove it: rm -r %s/%s",
                                   j->id, m->jobs_dir, j->id, strerror(-k), m->jobs_dir, j->id);
                 return r;
         }
@@ -96,7 +96,7 @@ void manager_cancel_job(Manager *m, Job *j) {
         _cleanup_free_ char *text = NULL;
 
         if (j->state == JOB_QUEUED)
-                return manager_end_job(m, j, JOB_CANCELED, "canceled while it waited; nothing was changed");
+                return manager_end_job(m, j, JOB_CANCELED, "canceled while it was queued; nothing was changed");
 
         j->cancel = true;
         text = format("canceling: %s", j->text);

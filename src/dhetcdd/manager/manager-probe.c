@@ -110,7 +110,7 @@ static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_e
 }
 
 static int on_probe_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
-        finish_probe(userdata, NULL, "the check took too long");
+        finish_probe(userdata, NULL, "the check timed out");
         return 0;
 }
 
@@ -154,7 +154,7 @@ static int begin_probe(Manager *m, sd_bus_message *message, const json_t *reques
                 n++;
         if (n >= PROBES_MAX)
                 return sd_bus_error_set(error, DHETCD_ERROR_BUSY,
-                                        "Others are examining the cluster right now; try again");
+                                        "Too many checks of the cluster are running; try again");
         if (!probe)
                 return -ENOMEM;
         *probe = (Probe){ .manager = m, .message = sd_bus_message_ref(message), .output = UNIT_IO_NONE };

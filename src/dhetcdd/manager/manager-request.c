@@ -48,7 +48,7 @@ int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error
 
         if (!ahead)
                 return 0;
-        return sd_bus_error_setf(error, DHETCD_ERROR_BUSY, "Job %s (%s) is %s; wait for its end (dhetcd watch %s)%s",
+        return sd_bus_error_setf(error, DHETCD_ERROR_BUSY, "Job %s (%s) is %s; wait for it to end (dhetcd watch %s)%s",
                                  ahead->id, what ?: "another one", job_state_to_string(ahead->state), ahead->id,
                                  advice);
 }
@@ -65,10 +65,10 @@ static int check_node(const char *node, char **nodes, char **reterr) {
         int r = address_check(node);
 
         if (r == -EADDRNOTAVAIL)
-                return fail(
-                        reterr, -EINVAL,
-                        "'%s' can be no other host's address; name the address of the host that shall become a node",
-                        SHORT(node));
+                return fail(reterr, -EINVAL,
+                            "'%s' cannot be the address of another host; give the address of the host that is to "
+                            "become a node",
+                            SHORT(node));
         if (r < 0)
                 return fail(reterr, -EINVAL, "'%s' is not an IP address%s; use for example 10.128.1.150", SHORT(node),
                             node_name_is_valid(node) ? "" : " or a host name");
@@ -79,7 +79,7 @@ static int check_node(const char *node, char **nodes, char **reterr) {
                 return fail(reterr, r, "This host's own addresses cannot be read: %s", strerror(-r));
         if (r > 0)
                 return fail(reterr, -EINVAL,
-                            "%s is this host's own address; run this on another host that is in the cluster already",
+                            "%s is this host's own address; run the command on a host that is already in the cluster",
                             node);
         return 0;
 }
@@ -96,7 +96,7 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
                 if (address_canonical(node, address))
                         node = address;
                 if (strv_length(q->nodes) >= max)
-                        return fail(reterr, -EINVAL, "More than %u nodes in one job; name fewer", max);
+                        return fail(reterr, -EINVAL, "A job can have at most %u nodes", max);
                 r = check_node(node, q->nodes, reterr);
                 if (r >= 0)
                         r = strv_append(&q->nodes, node);
@@ -114,9 +114,9 @@ static int complete_nodes(JobRequest *q, char **reterr) {
         if (q->nodes)
                 return 0;
         if (max > 0)
-                return fail(reterr, -EINVAL, "No node is named; name 1 to %u addresses", max);
+                return fail(reterr, -EINVAL, "No node was given; give 1 to %u addresses", max);
         if (address_check(host_own_address(own)) < 0)
-                return fail(reterr, -EINVAL, "This host has no address that others could reach");
+                return fail(reterr, -EINVAL, "This host has no address that other hosts could reach");
         return strv_append(&q->nodes, own);
 }
 
@@ -170,7 +170,7 @@ static int read_option(sd_bus_message *message, JobKind kind, json_t *options, c
                 return r;
         o = job_find_option(kind, name);
         if (!o)
-                return fail(reterr, -EINVAL, "Option '%s' is not known to dhetcd " DHETCD_VERSION, SHORT(name));
+                return fail(reterr, -EINVAL, "Option '%s' is unknown to dhetcd " DHETCD_VERSION, SHORT(name));
         r = sd_bus_message_peek_type(message, NULL, &type);
         if (r < 0)
                 return r;
@@ -197,7 +197,7 @@ static int read_options(sd_bus_message *message, JobKind kind, json_t *options, 
                 return r;
         while ((r = sd_bus_message_enter_container(message, 'e', "sv")) > 0) {
                 if (++n > OPTIONS_MAX)
-                        return fail(reterr, -EINVAL, "An option is named twice");
+                        return fail(reterr, -EINVAL, "An option is given twice");
                 r = read_option(message, kind, options, reterr);
                 if (r >= 0)
                         r = sd_bus_message_exit_container(message);
@@ -219,11 +219,11 @@ static int check_options(JobKind kind, const json_t *options, char **reterr) {
                 return -EINVAL;
         if (dir && (*dir != '/' || strlen(dir) >= PATH_MAX || strstr(dir, "/../") || strstr(dir, "//") ||
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))
-                return fail(reterr, -EINVAL, "'%s' is no absolute path of a folder", SHORT(dir));
+                return fail(reterr, -EINVAL, "'%s' is not the absolute path of a folder", SHORT(dir));
         if (job && !job_id_is_valid(job))
-                return fail(reterr, -EINVAL, "'%s' is not the id of a job; see \"dhetcd list\"", SHORT(job));
+                return fail(reterr, -EINVAL, "'%s' is not a valid job ID; see \"dhetcd list\"", SHORT(job));
         if (snapshot && !job_id_is_valid(snapshot) && *snapshot != '/')
-                return fail(reterr, -EINVAL, "'%s' is neither a job nor the absolute path of a snapshot",
+                return fail(reterr, -EINVAL, "'%s' is neither a job nor the absolute path of a backup",
                             SHORT(snapshot));
         return 0;
 }
@@ -246,7 +246,7 @@ int job_request_window(json_t *options, char **reterr) {
         if (until && window > 0)
                 return fail(reterr, -EINVAL, "Options 'until' and 'window' exclude each other");
         if (until && time_of_day_after(until, now, &deadline) < 0)
-                return fail(reterr, -EINVAL, "'%s' is no time of day, like '05:00'", SHORT(until));
+                return fail(reterr, -EINVAL, "'%s' is not a valid time of day, such as '05:00'", SHORT(until));
         if (window > 0)
                 deadline = now + window;
         if (deadline == 0)
@@ -314,7 +314,7 @@ int job_request_read_parts(sd_bus_message *message, JobKind kind, RequestParts p
         ret->kind = kind;
         r = config_load(NULL, &config, &ret->warnings, &text);
         if (r == -EINVAL)
-                (void) fail_prefix(&text, r, "The configuration is wrong, fix it and try again");
+                (void) fail_prefix(&text, r, "The configuration is invalid; correct it and try again");
         if (r >= 0)
                 r = parse_job_request(message, config, parts, ret, &text);
         return r < 0 ? manager_set_error(error, r, text) : 0;
@@ -336,6 +336,6 @@ int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error 
                 return r;
         kind = job_kind_from_string(name);
         if (kind < 0)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "There is no kind of job '%s'", SHORT(name));
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Unknown kind of job '%s'", SHORT(name));
         return job_request_read(message, kind, ret, error);
 }

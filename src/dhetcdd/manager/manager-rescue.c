@@ -27,21 +27,21 @@ int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options, 
                             lock.job, lock.coordinator, lock.job);
         if (r > 0 && !streq(lock.job, named) && kind == JOB_RESTORE)
                 return fail(reterr, -EINVAL,
-                            "This host is locked by job %s of %s. Should it be ended by the restore, run \"dhetcd "
+                            "This host is locked by job %s of %s. To end that job with the restore, run \"dhetcd "
                             "restore %s %s\"",
                             lock.job, lock.coordinator, SHORT(json_get_string(options, "from-snapshot")), lock.job);
         if (r > 0 && !streq(lock.job, named))
                 return fail(reterr, -EINVAL,
-                            "This host is locked by job %s of %s. Should it be ended by the rescue, run \"dhetcd "
-                            "rescue %s\"",
+                            "This host is locked by job %s of %s. To end that job with the rescue, run \"dhetcd rescue "
+                            "%s\"",
                             lock.job, lock.coordinator, lock.job);
         if (!named)
                 return 0;
         j = job_queue_find(&m->queue, named);
         if (j && j->state != JOB_STUCK)
-                return fail(reterr, -EINVAL, "Job %s is %s, not stuck: leave it out", named,
+                return fail(reterr, -EINVAL, "Job %s is %s, not stuck; omit it from the command", named,
                             job_state_to_string(j->state));
-        return j ? 0 : fail(reterr, -EINVAL, "Job %s is not known here: leave it out", named);
+        return j ? 0 : fail(reterr, -EINVAL, "Job %s is unknown on this host; omit it from the command", named);
 }
 
 void manager_end_rescued(Manager *m, const Job *j) {
@@ -53,10 +53,10 @@ void manager_end_rescued(Manager *m, const Job *j) {
         if (!stuck || (stuck->state != JOB_STUCK && stuck->state != JOB_RUNNING))
                 return;
         if (j->kind == JOB_RESTORE)
-                text = format("job %s restored a backup in its place; there is nothing to recover any more", j->id);
+                text = format("job %s restored a backup instead; there is nothing left to recover", j->id);
         else
                 text = format("the quorum was lost, and job %s made this member a cluster of its own; there is nothing "
-                              "to recover any more",
+                              "left to recover",
                               j->id);
         manager_end_job(m, stuck, JOB_RESCUED, text ?: "ended by a rescue");
 }
@@ -75,6 +75,6 @@ int manager_check_backup_path(sd_bus_message *message, JobKind kind, const json_
                 return r;
         if (uid != 0)
                 return fail(reterr, -EINVAL,
-                            "Only root may name a backup by its file; name its job, or run this as root");
+                            "Only root may name a backup by its file; name its job, or run the command as root");
         return 0;
 }

@@ -58,8 +58,8 @@ static void remove_unfinished_of(const JobRun *t) {
         int r = dir ? remove_unfinished(dir) : -ENOMEM;
 
         if (r < 0)
-                log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = t->job->id, .error = r },
-                          "%s cannot be tidied up: %s", dir ?: "its folder", strerror(-r));
+                log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = t->job->id, .error = r },
+                          "%s cannot be cleaned up: %s", dir ?: "its folder", strerror(-r));
 }
 
 /* Frees `t`: the job is over, as far as this daemon can take it. */
@@ -102,7 +102,7 @@ static void arm_run_timer(JobRun *t, uint64_t delay) {
                               on_run_timer, t);
         if (r < 0)
                 log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = t->job->id, .unit = t->unit, .error = r },
-                          "No timer for %s: only its signals will be heeded", t->unit);
+                          "No timer could be set for %s, so only its signals are monitored", t->unit);
 }
 
 static int on_properties_changed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {

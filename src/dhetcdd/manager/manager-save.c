@@ -30,8 +30,8 @@ static void update_metrics(const Manager *m) {
                 return;
         r = metrics_write(config->textfile_directory, &m->queue, m->jobs_dir, &error);
         if (r < 0)
-                log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .error = r }, "No metrics: %s",
-                          error_text(error, r));
+                log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .error = r },
+                          "The metrics could not be written: %s", error_text(error, r));
 }
 
 static int on_again(sd_event_source *source, uint64_t usec, void *userdata);
@@ -42,8 +42,8 @@ static void save_job(Manager *m, Job *j) {
         int r = job_save(j, m->jobs_dir, &error);
 
         if (r < 0 && !j->unsaved)
-                log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
-                          "The state '%s' of job %s is not on disk, and is written again until it is: %s",
+                log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
+                          "The state '%s' of job %s could not be saved; retrying until it is: %s",
                           job_state_to_string(j->state), j->id, error_text(error, r));
         j->unsaved = r < 0;
         if (r < 0 && !m->save_source)

@@ -111,14 +111,14 @@ static int read_schedule_request(sd_bus_message *message, JobRequest *q, const c
                 return r;
         if (json_object_get(q->options, "until") || json_object_get(q->options, "window"))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "Options 'until' and 'window' are of StartJob only");
+                                         "Options 'until' and 'window' are valid only for StartJob");
         if (!add_timer_takes(*on))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "'%s' is no calendar event, like 'Sat 02:00'; see systemd.time(7)",
+                                         "'%s' is not a valid calendar event, such as 'Sat 02:00'; see systemd.time(7)",
                                          SHORT(*on));
         if (**until && time_of_day_after(*until, now_real(), &end) < 0)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is no time of day, like '05:00'",
-                                         SHORT(*until));
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
+                                         "'%s' is not a valid time of day, such as '05:00'", SHORT(*until));
         return 0;
 }
 

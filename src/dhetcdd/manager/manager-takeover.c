@@ -34,14 +34,14 @@ static int read_host_plan(const char *job, json_t **ret, char **reterr) {
 
         if (r == -ENOENT)
                 return fail(reterr, r,
-                            "This host has no record of a job '%s'. Run it on a host that the job changes: a member "
-                            "of the cluster, or the new node",
+                            "This host has no record of job '%s'. Run the command on a host of that job: a member of "
+                            "the cluster, or the new node",
                             SHORT(job));
         if (r < 0)
                 return r;
         if (!streq(json_get_string(json_object_get(plan, "job"), "job"), job) ||
             !json_is_object(json_object_get(plan, "plan")) || !json_get_string(plan, "authorities"))
-                return fail(reterr, -EBADMSG, "%s is damaged; try it on another host of the job", path);
+                return fail(reterr, -EBADMSG, "%s is damaged; try the command on another host of the job", path);
         *ret = TAKE_PTR(plan);
         return 0;
 }
@@ -57,9 +57,10 @@ static int load_takeover(const char *job, Takeover *ret, char **reterr) {
         if (r < 0)
                 return r;
         if (r == 0 || !streq(lock.job, job))
-                return fail(reterr, -EINVAL,
-                            "This host is not locked by job %s: it has ended here. See \"dhetcd show %s\" on %s", job,
-                            job, json_get_string(ret->plan, "coordinator") ?: "its own host");
+                return fail(
+                        reterr, -EINVAL,
+                        "This host is not locked by job %s, which has already ended here. See \"dhetcd show %s\" on %s",
+                        job, job, json_get_string(ret->plan, "coordinator") ?: "the job's host");
         ret->from = TAKE_PTR(lock.coordinator);
         return 0;
 }
@@ -126,8 +127,8 @@ static int check_no_record(const Manager *m, const char *id, char **reterr) {
         if (!path)
                 return -ENOMEM;
         if (job_id_is_valid(id) && path_exists(path) != 0)
-                return fail(reterr, -EINVAL,
-                            "This host has a record of job %s that it cannot work on; see: dhetcd show %s", id, id);
+                return fail(reterr, -EINVAL, "This host has a record of job %s that it cannot use; see: dhetcd show %s",
+                            id, id);
         return 0;
 }
 
@@ -156,7 +157,7 @@ static int begin_takeover(Manager *m, const char *id, char **reterr) {
         }
 
         log_event(EVENT_JOB_TAKEN_OVER, LOG_NOTICE, &(EventContext){ .job = id, .host = t.from },
-                  "Job %s of host %s is to be ended by this host", id, t.from);
+                  "Job %s of host %s is taken over by this host", id, t.from);
         manager_emit_job_changed(m, TAKE_PTR(j));
         manager_kick(m);
         return 0;
@@ -167,7 +168,7 @@ static int begin_takeover(Manager *m, const char *id, char **reterr) {
 /* 1: to be begun. 0: it was begun already. */
 static int resume_known_job(Manager *m, Job *j, char **reterr) {
         if (!j->taken_over_from)
-                return fail(reterr, -EINVAL, "Job %s is this host's own; run: dhetcd recover %s", j->id, j->id);
+                return fail(reterr, -EINVAL, "Job %s was started on this host; run: dhetcd recover %s", j->id, j->id);
         if (j->state == JOB_REFUSED)
                 return 1;
         if (j->state == JOB_STUCK)
@@ -186,8 +187,8 @@ static int request_takeover(Manager *m, const char *id, char **reterr) {
                 return r;
         /* It may wait for the very locks that are to be taken over. */
         if (running)
-                return fail(reterr, -EBUSY, "Job %s runs on this host; cancel it first: dhetcd cancel %s", running->id,
-                            running->id);
+                return fail(reterr, -EBUSY, "Job %s is running on this host; cancel it first: dhetcd cancel %s",
+                            running->id, running->id);
         return begin_takeover(m, id, reterr);
 }
 
@@ -206,7 +207,7 @@ int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_err
         if (r < 0)
                 return r;
         if (!job_id_is_valid(id))
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not the name of a job", SHORT(id));
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not a valid job ID", SHORT(id));
         known = job_queue_find(&m->queue, id);
         if (!known) {
                 r = read_host_plan(id, &plan, &text);

@@ -53,7 +53,7 @@ static void set_writable(UnitProperties *p) {
 
 /* The worker that waits for members that were left out is not the job's own: that has ended. */
 static int watch_unit_message(sd_bus *bus, const Job *j, sd_bus_message **ret) {
-        _cleanup_free_ char *title = format("Watching for the hosts that job %s went on without", j->id);
+        _cleanup_free_ char *title = format("Waiting for the hosts that job %s left out", j->id);
         UnitProperties p;
         int r;
 

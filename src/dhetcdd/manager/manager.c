@@ -16,8 +16,7 @@
 
 /* %s is the job ID. */
 #define STUCK_NEXT                                                                                                     \
-        "It is tried again every 5 minutes by dhetcd-recover.timer; when the cause is fixed, \"dhetcd recover %s\" "   \
-        "does it now"
+        "dhetcd-recover.timer retries every 5 minutes. Once the cause is fixed, \"dhetcd recover %s\" retries at once"
 
 #define PRUNED_AT_ONCE 16U /* jobs; then calls are answered, and the watchdog is fed */
 #define PRUNE_PAUSE_USEC (50 * USEC_PER_MSEC)
@@ -34,7 +33,8 @@ static void revert_ended(Manager *m, Job *j, TxnState state, const char *reason)
         case TXN_SUCCEEDED:
         case TXN_FAILED:
                 j->revert = false;
-                text = format("it stays as it is; the rollback was refused: %s", reason ?: "see its journal");
+                text = format("the job stays in effect, because the rollback was refused: %s",
+                              reason ?: "see its journal");
                 return manager_end_job(m, j, state == TXN_FAILED ? JOB_FAILED : JOB_SUCCEEDED,
                                        text ?: "the rollback was refused");
         default:
@@ -94,8 +94,8 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
                 return manager_end_job(m, j, JOB_CANCELED, text ?: "canceled; nothing was changed");
         case TXN_EMPTY:
                 if (j->cancel)
-                        return manager_end_job(m, j, JOB_CANCELED, "canceled before it began; nothing was changed");
-                text = format("the worker ended before it did anything, nothing was changed (%s)",
+                        return manager_end_job(m, j, JOB_CANCELED, "canceled before it started; nothing was changed");
+                text = format("the worker exited before it started the job; nothing was changed (%s)",
                               reason ?: "see \"journalctl -u dhetcdd\"");
                 return manager_end_job(m, j, JOB_REFUSED, text ?: "nothing was changed");
         case TXN_STUCK:
@@ -103,7 +103,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
                 return manager_end_job(m, j, JOB_STUCK, text ?: "stuck");
         default: /* still open, and its recovery has ended, too */
                 text = format("it could be neither completed nor rolled back (%s). " STUCK_NEXT,
-                              reason ?: "the worker ended", j->id);
+                              reason ?: "the worker exited", j->id);
                 return manager_end_job(m, j, JOB_STUCK, text ?: "stuck");
         }
 }
@@ -121,7 +121,7 @@ static void report_waiting(Manager *m) {
                         continue;
                 if (j->wait_timeout_usec > 0)
                         until = time_of_day_to_string(j->queued_usec + j->wait_timeout_usec);
-                text = format("waiting for job %s (%s)%s%s; place %u in the queue", ahead->id, what ?: "running",
+                text = format("waiting for job %s (%s)%s%s; position %u in the queue", ahead->id, what ?: "running",
                               until ? ", until " : "", until ?: "", job_queue_position(&m->queue, j));
                 if (!text || streq(j->text, text))
                         continue;
@@ -154,7 +154,7 @@ static bool end_behind_stuck(Manager *m, Job *j) {
         stuck = job_queue_find(&m->queue, lock.job);
         if (!stuck || stuck->state != JOB_STUCK)
                 return false;
-        text = format("job %s is stuck, and its hosts are locked; end it first: dhetcd recover %s", stuck->id,
+        text = format("job %s is stuck, and its hosts are locked; recover it first: dhetcd recover %s", stuck->id,
                       stuck->id);
         manager_end_job(m, j, JOB_REFUSED, text ?: "another job is stuck");
         return true;
@@ -217,15 +217,15 @@ static void prune(Manager *m) {
                 }
                 r = job_check_records(j, m->jobs_dir, &why);
                 if (r < 0) {
-                        log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
-                                  "Job %s is not pruned, since one of its records cannot be read: %s", j->id,
+                        log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
+                                  "Job %s is not pruned, because one of its records cannot be read: %s", j->id,
                                   error_text(why, r));
                         j->kept = true;
                         continue;
                 }
                 r = job_remove(m->jobs_dir, j->id);
                 if (r < 0)
-                        log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
+                        log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
                                   "The records of job %s could not be removed: %s", j->id, strerror(-r));
                 job_queue_remove(&m->queue, j);
         }
@@ -236,10 +236,11 @@ static void end_expired(Manager *m) {
         Job *j;
 
         while ((j = job_queue_expired(&m->queue, now_real(), &next))) {
-                _cleanup_free_ char *text = format("its time to wait (%llu s) is over; nothing was changed. It was %s",
-                                                   (unsigned long long) (j->wait_timeout_usec / USEC_PER_SEC), j->text);
+                _cleanup_free_ char *text =
+                        format("timed out after %llu s in the queue; nothing was changed. It was %s",
+                               (unsigned long long) (j->wait_timeout_usec / USEC_PER_SEC), j->text);
 
-                manager_end_job(m, j, JOB_REFUSED, text ?: "its time to wait is over");
+                manager_end_job(m, j, JOB_REFUSED, text ?: "timed out in the queue");
         }
         m->wait_source = sd_event_source_unref(m->wait_source);
         if (next != UINT64_MAX)
@@ -275,7 +276,7 @@ static int load_job(Manager *m, const char *id) {
         if (r == -ENOMEM)
                 return r;
         if (r < 0) {
-                log_event(EVENT_WARNING, LOG_ERR, &(EventContext){ .job = id, .error = r },
+                log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){ .job = id, .error = r },
                           "Job %s cannot be read, and its records are kept: %s", id, error_text(error, r));
                 return 0;
         }

@@ -112,7 +112,7 @@ static int method_get_install(sd_bus_message *message, void *userdata, sd_bus_er
         install = read_install(id);
         if (!install)
                 return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB,
-                                         "There is no run of the installer '%s'; see \"dhetcd list\"", SHORT(id));
+                                         "The installer run '%s' was not found; see \"dhetcd list\"", SHORT(id));
         return manager_reply_json(message, install);
 }
 

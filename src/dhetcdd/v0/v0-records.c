@@ -55,13 +55,13 @@ static int explain_open_job(Job *j, const char *jobs_dir) {
 
         if (j->state == JOB_QUEUED) {
                 j->state = JOB_CANCELED;
-                text = format("dhetcd 0.1.0 queued it, and it was never begun. Request it again, and remove its "
-                              "record: rm -r %s/%s",
+                text = format("dhetcd 0.1.0 queued it, and it never started. Request it again, and remove its record: "
+                              "rm -r %s/%s",
                               jobs_dir, j->id);
         } else if (j->state == JOB_RUNNING || j->state == JOB_STUCK) {
                 j->state = JOB_STUCK;
-                text = format("dhetcd 0.1.0 left it open (%s), and only that release can end it. Install 0.1.0 on all "
-                              "its hosts, run \"dhetcd settle %s\", then upgrade again",
+                text = format("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it. Install 0.1.0 "
+                              "on all its hosts, run \"dhetcd settle %s\", then upgrade again",
                               j->text, j->id);
         } else
                 return 0;
@@ -178,8 +178,8 @@ int v0_resolve_backup(const char *jobs_dir, json_t *options, char **reterr) {
 int v0_take_policy(json_t *options, size_t n_nodes, char **reterr) {
         if (streq(json_get_string(options, "policy"), "keep") && n_nodes > 1)
                 return fail(reterr, -EINVAL,
-                            "One job adds all its nodes or none, so the policy \"keep\" needs a job for each node. "
-                            "Name one node at a time, or leave the policy out");
+                            "A job adds all its nodes or none, so the policy \"keep\" needs one job for each node. "
+                            "Name one node at a time, or omit the policy");
         (void) json_object_del(options, "policy");
         return 0;
 }

@@ -132,7 +132,7 @@ static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
                 if (r == ARCHIVE_EOF)
                         break;
                 if (r < ARCHIVE_WARN)
-                        return fail(reterr, -EBADMSG, "%s is damaged: it is cut short, or not a valid archive",
+                        return fail(reterr, -EBADMSG, "%s is damaged: it is truncated, or not a valid archive",
                                     b->path);
 
                 path = archive_entry_pathname(e);
@@ -156,7 +156,7 @@ static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
         }
 
         if (!b->manifest || (with_data && b->offset == 0))
-                return fail(reterr, -EBADMSG, "%s is no complete backup: it lacks %s", b->path,
+                return fail(reterr, -EBADMSG, "%s is not a complete backup: it lacks %s", b->path,
                             b->manifest ? SNAPSHOT : MANIFEST);
         b->usec = (uint64_t) json_get_integer(b->manifest, "usec", (json_int_t) b->usec);
         return 0;
@@ -179,7 +179,7 @@ int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) {
         if (b->fd < 0 || fstat(b->fd, &st) < 0)
                 return fail(reterr, -errno, "%s cannot be opened: %s", name, strerror(errno));
         if (!S_ISREG(st.st_mode) || st.st_size <= 0)
-                return fail(reterr, -EBADMSG, "%s is no backup: it is empty, or not a regular file", name);
+                return fail(reterr, -EBADMSG, "%s is not a backup: it is empty, or not a regular file", name);
 
         b->path = strdup(name);
         if (!b->path)
@@ -192,14 +192,14 @@ int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) {
                 if (r < 0)
                         return r;
                 if (!read_meta(b, &meta))
-                        return fail(reterr, -EBADMSG, "%s is damaged: its " BACKUP_SNAPSHOT " is no database", name);
+                        return fail(reterr, -EBADMSG, "%s is damaged: its " BACKUP_SNAPSHOT " is not a database", name);
         }
 
         /* A database has whole pages; etcd's own tools tell by the rest whether a checksum follows. */
         b->has_checksum = b->bytes % SECTOR == DIGEST_SIZE;
         if (b->bytes > (uint64_t) st.st_size - b->offset || (!b->has_checksum && b->bytes % SECTOR != 0) ||
             meta.pages > b->bytes / meta.page_size)
-                return fail(reterr, -EBADMSG, "%s is damaged: it is cut short", name);
+                return fail(reterr, -EBADMSG, "%s is damaged: it is truncated", name);
 
         *ret = TAKE_PTR(b);
         return 0;
@@ -260,7 +260,7 @@ int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **
                 if (n < 0)
                         return fail(reterr, -errno, "%s cannot be read: %s", b->path, strerror(errno));
                 if (n == 0)
-                        return fail(reterr, -EBADMSG, "%s has become shorter while it was read", b->path);
+                        return fail(reterr, -EBADMSG, "%s was truncated while it was being read", b->path);
                 done += (size_t) n;
         }
         return 0;
@@ -287,10 +287,11 @@ int backup_check(Backup *b, const char *expected, char **reterr) {
                 hex_encode(end, sizeof(end), at_end);
                 if (!streq(b->sha256, at_end))
                         return fail(reterr, -EBADMSG,
-                                    "%s is damaged: its SHA-256 is not the one that etcd wrote at its end", b->path);
+                                    "%s is damaged: its SHA-256 does not match the checksum that etcd appended",
+                                    b->path);
         }
         if ((recorded && !streq(b->sha256, recorded)) || (expected && !streq(b->sha256, expected)))
-                return fail(reterr, -EBADMSG, "%s is damaged: its SHA-256 is not the one that was recorded", b->path);
+                return fail(reterr, -EBADMSG, "%s is damaged: its SHA-256 does not match the recorded one", b->path);
         return 0;
 }
 

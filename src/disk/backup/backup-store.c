@@ -92,20 +92,20 @@ int backup_store_make_folder(const char *state_dir, const char *directory, const
         remove_expired(state_dir, index);
         r = mkdir_durable(index, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", index, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", index, strerror(-r));
         if (symlink(folder, link) < 0 && errno != EEXIST)
-                return fail(reterr, -errno, "%s cannot be made: %s", link, strerror(errno));
+                return fail(reterr, -errno, "%s cannot be created: %s", link, strerror(errno));
         r = fsync_parent(link);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be synced: %s", index, strerror(-r));
 
         r = mkdir_durable(folder, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", folder, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
         r = root_owned_check(folder, reterr);
         if (r < 0) {
                 (void) rmdir(folder);
-                return fail_prefix(reterr, r, "only root may be able to change the Directory= of [backup]");
+                return fail_prefix(reterr, r, "the Directory= of [backup] must be writable only by root");
         }
 
         *ret = TAKE_PTR(folder);

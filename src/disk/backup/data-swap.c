@@ -72,7 +72,7 @@ static int swap_open(const char *path, const char *tag, bool create, Swap *ret, 
                 return -ENOMEM;
 
         if (create && ((mkdirat(ret->above, name_of(ret), 0700) < 0 && errno != EEXIST) || fsync(ret->above) < 0))
-                return fail(reterr, -errno, "%s cannot be made: %s", ret->path, strerror(errno));
+                return fail(reterr, -errno, "%s cannot be created: %s", ret->path, strerror(errno));
         ret->folder = openat(ret->above, name_of(ret), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
         if (ret->folder < 0 && errno == ENOENT)
                 return -ENOENT;
@@ -81,7 +81,7 @@ static int swap_open(const char *path, const char *tag, bool create, Swap *ret, 
 
         /* The directory above belongs to the user etcd. */
         if (st.st_uid != geteuid() || (st.st_mode & 0077) != 0)
-                return fail(reterr, -EPERM, "%s was exchanged by somebody; see: ls -ld %s", ret->path, ret->path);
+                return fail(reterr, -EPERM, "%s was replaced by another process; see: ls -ld %s", ret->path, ret->path);
         return 0;
 }
 

@@ -155,11 +155,11 @@ static int write_edited(const Call *c, const Update *u, const ClientFile *f, con
         if (f->copy)
                 return client_file_write(f, text, reterr);
         if (u->check)
-                return fail(reterr, -EXDEV,
-                            "%s, so its client would not get to know the new node. Put a copy of the file in the "
-                            "link's place",
-                            f->why ?: f->path);
-        call_event(c, EVENT_WARNING, LOG_WARNING, "A client is left as it is: %s", f->why ?: f->path);
+                return fail(
+                        reterr, -EXDEV,
+                        "%s, so its client would not learn of the new node. Replace the link with a copy of the file",
+                        f->why ?: f->path);
+        call_event(c, EVENT_FILE_KEPT, LOG_WARNING, "A client folder is left unchanged: %s", f->why ?: f->path);
         return 0;
 }
 
@@ -201,9 +201,9 @@ static int check_authority(const ClientFolders *folders, const Membership *m, co
                 }
                 if (works && invalid)
                         return fail(reterr, -EKEYREJECTED,
-                                    "the certificate that config_generator.sh has made for %s is not valid for the "
-                                    "name in %s, so that client could not use the new member. Make "
-                                    "config_generator.sh put that name into the servers' certificates",
+                                    "the certificate that config_generator.sh generated for %s is not valid for the "
+                                    "name in %s, so that client could not use the new member. Make config_generator.sh "
+                                    "put that name into the servers' certificates",
                                     invalid, authority->path);
         }
         return 0;
@@ -266,9 +266,9 @@ static int leave_package(const Call *c, const Update *u, int error, char **reter
         if (error == -ENOMEM || error == -ENOSPC || error == -EIO)
                 return fail(reterr, error, "%s cannot be rewritten: %s", DH_PACKAGE, strerror(-error));
         if (!u->check)
-                call_event(c, EVENT_WARNING, LOG_WARNING,
-                           "%s still names the former members: it is not a valid package, or a link to somebody "
-                           "else's file. Copy another host's package over it",
+                call_event(c, EVENT_FILE_KEPT, LOG_WARNING,
+                           "%s still names the former members, because it is not a valid package or is a link to "
+                           "another user's file. Replace it with another host's package",
                            DH_PACKAGE);
         return 0;
 }

@@ -67,7 +67,7 @@ static int find_target(const Stage *s, char *const *of_member, const char *path,
         if (r < 0)
                 return r;
         if (strv_covers(of_member, copy))
-                return fail(reterr, -EXDEV, "%s leads to a file of this host's etcd member", path);
+                return fail(reterr, -EXDEV, "%s points to a file of this host's etcd member", path);
         *ret = TAKE_PTR(copy);
         return 0;
 }
@@ -245,10 +245,9 @@ void client_folders_add_obstacles(json_t *list) {
                         if (!why || (is_cacert_name(files[i]) && may_need_no_edit(&host, of_member, path)))
                                 continue;
                         (void) json_array_append_new(
-                                list,
-                                json_sprintf("%s. A job has to edit this file: put a copy in the link's place, or "
-                                             "let it lead to a file of the link's owner below %s",
-                                             why, DH_SYSCONFIG_DIR));
+                                list, json_sprintf("%s. A job has to edit this file: replace the link with a copy, or "
+                                                   "point it to a file of the link's owner below %s",
+                                                   why, DH_SYSCONFIG_DIR));
                         found++;
                 }
 }

@@ -38,7 +38,7 @@ static int keep_copies(const Call *c, const Stage *s, char **reterr) {
         if (r < 0)
                 return r;
         if (rename(inside, future) < 0)
-                return fail(reterr, -errno, "%s cannot be made: %s", future, strerror(errno));
+                return fail(reterr, -errno, "%s cannot be created: %s", future, strerror(errno));
         return 0;
 }
 

@@ -127,7 +127,7 @@ int clients_put_back(const Stage *s, const KeptClients *kept, char **reterr) {
                         continue;
                 r = put_back(f);
                 if (r < 0)
-                        return fail(reterr, r, "%s cannot be put back: %s", f->at, strerror(-r));
+                        return fail(reterr, r, "%s cannot be restored: %s", f->at, strerror(-r));
         }
         return 0;
 }

@@ -31,7 +31,7 @@ static int edit_trusted(const Stage *s, const char *path, const TrustEdit *edit,
         if (r < 0)
                 return fail_to_read(reterr, r, path, PEM_SIZE_MAX);
         if (strlen(text) != size)
-                return fail(reterr, -EBADMSG, "%s is not a PEM text", path);
+                return fail(reterr, -EBADMSG, "%s is not in PEM format", path);
 
         r = trust_edit_apply(edit, text, &edited, changes, reterr);
         if (r < 0)

@@ -69,7 +69,7 @@ static int defragment_copy(const char *program, char **reterr) {
                 return r;
         if (!json_equal(before, after))
                 return fail(reterr, -EUCLEAN,
-                            "the defragmented copy has other data than the database, and is discarded");
+                            "the defragmented copy has different data from the database, and was discarded");
         return 0;
 }
 
@@ -90,7 +90,7 @@ static int replace_database(int original, const struct stat *old, char **reterr)
         if (r < 0)
                 return fail(reterr, r, "the copy cannot be put in place: %s", strerror(-r));
 
-        printf("The file of the database had %jd KiB, and has %jd KiB now.\n", (intmax_t) old->st_size >> 10,
+        printf("The database file had %jd KiB, and now has %jd KiB.\n", (intmax_t) old->st_size >> 10,
                (intmax_t) new.st_size >> 10);
         return 0;
 }
@@ -105,9 +105,9 @@ static int make_folder(const struct stat *database, char **reterr) {
 
         r = mkdir_durable(DEFRAG_FOLDER "/" SNAP, 0700);
         if (r < 0)
-                return fail(reterr, r, "etcd's user cannot write to the data directory: %s", strerror(-r));
+                return fail(reterr, r, "the etcd user cannot write to the data directory: %s", strerror(-r));
         if (stat(DEFRAG_FOLDER, &st) < 0 || st.st_dev != database->st_dev)
-                return fail(reterr, -EXDEV, DATABASE " is on another file system than the data directory");
+                return fail(reterr, -EXDEV, DATABASE " is not on the same file system as the data directory");
         return 0;
 }
 
@@ -119,7 +119,7 @@ static int defragment(bool check, const char *program, char **reterr) {
         if (fd < 0 || fstat(fd, &st) < 0)
                 return fail(reterr, -errno, DATABASE " cannot be opened: %s", strerror(errno));
         if (access(SNAP, W_OK) < 0)
-                return fail(reterr, -errno, "etcd's user cannot write to " SNAP ": %s", strerror(errno));
+                return fail(reterr, -errno, "the etcd user cannot write to " SNAP ": %s", strerror(errno));
 
         r = make_folder(&st, reterr);
         if (r < 0 || check)

@@ -80,7 +80,7 @@ static int copy_of(const Stage *s, const char *path, char **ret, char **reterr) 
         if (r < 0)
                 return r;
         if (!streq(copy + strlen(s->copies), dir))
-                return fail(reterr, -EXDEV, "%s has become a link meanwhile", dir);
+                return fail(reterr, -EXDEV, "%s was replaced by a link during the job", dir);
 
         *ret = format("%s%s", copy, name);
         return *ret ? 0 : -ENOMEM;
@@ -208,7 +208,7 @@ static int change_pair(const Line *line, const Stage *s, const json_t *pair, cha
         if (r < 0)
                 return r;
         if (!belong_together(expected, present))
-                return fail(reterr, -EUCLEAN, "%s was changed by somebody else meanwhile", key);
+                return fail(reterr, -EUCLEAN, "%s was changed by somebody else during the job", key);
 
         r = change_files(line, pair, cert, key, present);
         if (r < 0)

@@ -50,8 +50,7 @@ static int point_to_copies(const Stage *s, ConfigYaml *c, char **reterr) {
 
                 if (r == -EXDEV)
                         return fail_prefix(reterr, r,
-                                           "a certificate that config_generator.sh has not put there is not "
-                                           "replaced");
+                                           "only certificates that config_generator.sh has installed are replaced");
                 if (r < 0)
                         return r;
         }
@@ -99,7 +98,7 @@ static int complete_port(json_t *pair, const ConfigTls *port, char **reterr) {
         if (!pair)
                 return 0;
         if (!port->cert_file || !port->key_file)
-                return fail(reterr, -ENOKEY, "the package has no successor for %s", json_get_string(pair, "cert"));
+                return fail(reterr, -ENOKEY, "the package has no replacement for %s", json_get_string(pair, "cert"));
 
         r = read_pem_copy(port->cert_file, &cert, reterr);
         if (r < 0)
@@ -136,8 +135,8 @@ static int add_member_pairs(json_t *pairs, json_t *client, json_t *peer, char **
                 return 0;
         if (is_same(client, peer, "cert") || is_same(client, peer, "key"))
                 return fail(reterr, -EUCLEAN,
-                            "both ports use %s, but config_generator.sh makes a certificate for each. Give the peer "
-                            "port copies of the certificate and its key in %s",
+                            "both ports use %s, but config_generator.sh generates a certificate for each. Give the "
+                            "peer port its own copies of the certificate and key in %s",
                             json_get_string(peer, "key"), DH_ETCD_CONFIG);
 
         return json_array_append(pairs, peer) < 0 ? -ENOMEM : 0;

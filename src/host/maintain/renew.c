@@ -71,5 +71,5 @@ int renew_run(const Call *c, json_t **ret, char **reterr) {
                 return swap(c, phase, reterr);
         if (streq(phase, "retire"))
                 return retire(c, reterr);
-        return fail(reterr, -EINVAL, "'%s' is none of prepare, member, clients, retire", SHORT(phase ?: ""));
+        return fail(reterr, -EINVAL, "'%s' is not one of prepare, member, clients, retire", SHORT(phase ?: ""));
 }

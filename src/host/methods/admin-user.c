@@ -96,7 +96,7 @@ static bool has_ids(const Reading *reading) {
 static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Reading *ret, char **reterr) {
         static const char reader[] = DHETCD_LIBEXEC_DIR "/read-users", file[] = DH_USERS_FILE;
         const char *const argv[] = { "/bin/bash", "--noprofile", "--norc", reader, file, user, NULL };
-        const Command command = { hidden ? "users-private" : "users", "Who is DH_ADMIN_USER", argv, USERS_TIMEOUT,
+        const Command command = { hidden ? "users-private" : "users", "Reading DH_ADMIN_USER", argv, USERS_TIMEOUT,
                                   .hidden = hidden };
         char *rest = ret->text;
         int r;
@@ -130,13 +130,12 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
 
 static int take_reading(const Reading *reading, AdminUser *ret, char **reterr) {
         if (!user_is_plausible(reading->name))
-                return fail(
-                        reterr, -ENODATA,
-                        "%s sets no DH_ADMIN_USER that is the name of a user. dhetcd reads it in a sandbox, without "
-                        "network and home directories; compare: bash -xc 'source %s'",
-                        DH_USERS_FILE, DH_USERS_FILE);
+                return fail(reterr, -ENODATA,
+                            "%s does not set DH_ADMIN_USER to a valid user name. dhetcd reads it in a sandbox, without "
+                            "network and home directories; compare: bash -xc 'source %s'",
+                            DH_USERS_FILE, DH_USERS_FILE);
         if (parse_id(reading->uid, &ret->uid) < 0 || parse_id(reading->gid, &ret->gid) < 0)
-                return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, is not known on this host; see: id %s",
+                return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, does not exist on this host; see: id %s",
                             reading->name, DH_USERS_FILE, reading->name);
 
         ret->has_etcd = parse_id(reading->etcd_uid, &ret->etcd_uid) >= 0;
@@ -207,12 +206,11 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, c
                 return take_reading(first, ret, reterr);
 
         if (second.closed && !is_conclusive(&second) && !is_conclusive(first))
-                return fail(
-                        reterr, -EACCES,
-                        "DH_ADMIN_USER is unknown without %s, which dhetcd hides from dh_users since secrets may lie "
-                        "in that place. Move the file to /etc/sysconfig/deephaven, or let every account read it "
-                        "(chmod o+r, and o+x for its folders)",
-                        SHORT(second.closed));
+                return fail(reterr, -EACCES,
+                            "DH_ADMIN_USER cannot be determined without %s, which dhetcd hides from dh_users because "
+                            "that directory may contain secrets. Move the file to /etc/sysconfig/deephaven, or let "
+                            "every account read it (chmod o+r, and o+x for its folders)",
+                            SHORT(second.closed));
         if (!is_conclusive(&second))
                 return take_reading(first, ret, reterr);
         if (has_ids(&second))
@@ -227,7 +225,7 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, c
         if (!*ids.uid && !streq(ids.name, first->name))
                 return fail(
                         reterr, -ESRCH,
-                        "DH_ADMIN_USER of %s is not known on this host; see: bash -c 'source %s; id $DH_ADMIN_USER'",
+                        "DH_ADMIN_USER of %s does not exist on this host; see: bash -c 'source %s; id $DH_ADMIN_USER'",
                         DH_USERS_FILE, DH_USERS_FILE);
 
         return take_reading(&ids, ret, reterr);
@@ -244,7 +242,7 @@ int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **ret
         if (r != 0)
                 return r < 0 ? r : 0;
         if (path_exists(DH_USERS_FILE) <= 0)
-                return fail(reterr, -ENOENT, "%s is not there; install Deephaven on this host first", DH_USERS_FILE);
+                return fail(reterr, -ENOENT, "%s does not exist; install Deephaven on this host first", DH_USERS_FILE);
 
         r = run_reader(bus, NULL, NULL, &first, reterr);
         if (r < 0)
@@ -256,14 +254,14 @@ int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **ret
         if (r >= 0)
                 return read_with_rights(bus, &first, ret, reterr);
         if (first.closed && !is_conclusive(&first))
-                return fail(reterr, -EACCES, "DH_ADMIN_USER is unknown, since reading %s takes root's rights: %s",
+                return fail(reterr, -EACCES, "DH_ADMIN_USER cannot be determined, because only root can read %s: %s",
                             SHORT(first.closed), error_text(why, r));
 
         return take_reading(&first, ret, reterr);
 }
 
 int admin_user_need_etcd(const AdminUser *a, char **reterr) {
-        return a->has_etcd ? 0 : fail(reterr, -ESRCH, "there is no user etcd on this host; install etcd");
+        return a->has_etcd ? 0 : fail(reterr, -ESRCH, "the user etcd does not exist on this host; install etcd");
 }
 
 int admin_user_run(const Call *c, json_t **ret, char **reterr) {

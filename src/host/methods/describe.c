@@ -291,8 +291,8 @@ static void add_obstacles(json_t *facts, const ConfigYaml *c, const UnitState *u
         client_folders_add_obstacles(obstacles);
         if (c && c->data_dir && streq(unit->active_state, "active") && !data_directory_runs(c->data_dir))
                 (void) json_array_append_new(obstacles,
-                                             json_sprintf("etcd runs, but not on %s, the data-dir of %s. Set it back, "
-                                                          "or restart etcd and see that it has its data",
+                                             json_sprintf("etcd is running, but not on %s, the data-dir of %s. Correct "
+                                                          "data-dir, or restart etcd and check that it has its data",
                                                           c->data_dir, DH_ETCD_CONFIG));
         FACT(facts, obstacles, obstacles);
 }

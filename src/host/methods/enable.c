@@ -55,9 +55,9 @@ static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         if (!transfer_goes_on(watch))
                 return explain_failure(c, r, why, reterr);
 
-        call_event(c, EVENT_WARNING, LOG_NOTICE,
-                   "The vendor's script has stopped waiting for etcd, which is still receiving its data. The job waits "
-                   "on");
+        call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE,
+                   "The vendor's script has stopped waiting for etcd, which is still receiving its data. The job keeps "
+                   "waiting");
         return transfer_wait(watch, reterr);
 }
 

@@ -98,9 +98,9 @@ static int check_certificates(const Stage *stage, const char *package, const jso
                 return fail(reterr, r, "its certificates cannot be read: %s", strerror(-r));
         if (r > 0)
                 return fail(reterr, -EPERM,
-                            "it has a CA that lay in %s before, in a file that is not root's, and that no member "
-                            "trusts. Find out who put it there, and remove it; if it is the cluster's own, name a copy "
-                            "as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
+                            "it contains a CA that was found in %s in a file not owned by root, and that no member "
+                            "trusts. Find out who put it there, and remove it. If it is the cluster's own CA, name a "
+                            "copy as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
                             DH_SYSCONFIG_DIR);
 
         r = check_peers_match(&tls, m, reterr);

@@ -107,13 +107,13 @@ int manage_unit(const Call *c, const char *verb, uint64_t timeout, char **reterr
         int r;
 
         if (!v)
-                return fail(reterr, -EINVAL, "'%s' is none of start, stop, restart, enable, disable",
+                return fail(reterr, -EINVAL, "'%s' is not one of start, stop, restart, enable, disable",
                             SHORT(verb ?: ""));
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0)
                 return r;
         if (v->starts && streq(unit.load_state, "not-found"))
-                return fail(reterr, -ENOENT, "there is no %s on this host; run %s there", DH_ETCD_UNIT,
+                return fail(reterr, -ENOENT, "%s is not installed on this host; run %s there", DH_ETCD_UNIT,
                             DH_ENABLE_SYSTEMD);
         if (streq(v->name, "start") && streq(unit.active_state, "active"))
                 return 0;
@@ -171,7 +171,7 @@ static void report_election_failure(const Call *c) {
                 return;
 
         failure = unit_failure_text(ELECTION_UNIT, &state);
-        call_event(c, EVENT_WARNING, LOG_NOTICE, "etcd had to wait for its election timeout: %s",
+        call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd had to wait for its election timeout: %s",
                    error_text(failure, -ENOMEM));
 }
 
@@ -181,7 +181,7 @@ int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
         int r = alone ? start_election_unit(c, alone, &why) : 0;
 
         if (r < 0)
-                call_event(c, EVENT_WARNING, LOG_NOTICE, "etcd will wait for its election timeout: %s",
+                call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd will wait for its election timeout: %s",
                            r == -EEXIST ? ELECTION_UNIT " is masked or in use" : error_text(why, r));
 
         r = manage_unit(c, c->request.manage_unit.verb, call_timeout(c), reterr);

@@ -107,8 +107,8 @@ int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         r = data_owner_each(p.path, collect, &o, reterr);
         if (r == -EPERM)
                 return fail(reterr, r,
-                            "in %s is something of another owner that is neither a directory nor a file with one name; "
-                            "see: find %s ! -user etcd -ls",
+                            "%s contains an entry of another owner that is neither a directory nor a file with a "
+                            "single link; see: find %s ! -user etcd -ls",
                             p.path, p.path);
         if (r >= 0)
                 r = note_owners(c, &p, entries, reterr);

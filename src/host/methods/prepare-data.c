@@ -47,7 +47,7 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
         if (state == DATA_DIRECTORY_IN_USE && unit_has_processes(&unit))
-                return fail(reterr, -EBUSY, "%s is in use: %s runs on this host", p.path, DH_ETCD_UNIT);
+                return fail(reterr, -EBUSY, "%s is in use: %s is running on this host", p.path, DH_ETCD_UNIT);
         if (state == DATA_DIRECTORY_IN_USE && !c->request.prepare_data_directory.move_aside)
                 return fail(reterr, -ENOTEMPTY, "%s is not empty; check it, then use --move-data-aside", p.path);
 
@@ -60,22 +60,22 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         else if (path_exists(p.parent) <= 0)
                 r = -ENOENT;
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s; make it by hand", p.parent, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s; create it by hand", p.parent, strerror(-r));
         r = data_directory_move_aside(p.path, tag, reterr);
         CALL_FAILPOINT(c, "moved");
         if (r < 0)
                 return r;
         r = untrusted_path_make(p.path, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", p.path, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", p.path, strerror(-r));
         if (is_vendors)
                 r = own(c, p.parent, 0755, reterr);
         if (r >= 0)
                 r = own(c, p.path, 0700, reterr);
         if (r >= 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO,
-                           state == DATA_DIRECTORY_IN_USE ? "%s was moved aside and is empty now"
-                                                          : "%s is there and empty",
+                           state == DATA_DIRECTORY_IN_USE ? "%s was moved aside and is now empty"
+                                                          : "%s exists and is empty",
                            p.path);
         return r;
 }
@@ -97,7 +97,7 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
         if (r < 0)
                 return r;
         if (path_exists(snapshot) <= 0)
-                return fail(reterr, -ENOENT, "%s is not there", snapshot);
+                return fail(reterr, -ENOENT, "%s does not exist", snapshot);
         if (!config->name || !config->initial_advertise_peer_urls || !config->initial_cluster_token)
                 return fail(reterr, -ENOKEY,
                             "%s lacks name, initial-advertise-peer-urls or initial-cluster-token; fix it by hand",
@@ -125,12 +125,12 @@ int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         int r;
 
         if (saved_by && !job_id_is_valid(saved_by))
-                return fail(reterr, -EINVAL, "'%s' is not the ID of a job", SHORT(saved_by));
+                return fail(reterr, -EINVAL, "'%s' is not a valid job ID", SHORT(saved_by));
         r = tag ? data_place_find_own(&p, reterr) : -ENOMEM;
         if (r >= 0)
                 r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r >= 0 && unit_has_processes(&unit))
-                return fail(reterr, -EBUSY, "%s runs on this host", DH_ETCD_UNIT);
+                return fail(reterr, -EBUSY, "%s is running on this host", DH_ETCD_UNIT);
         if (r >= 0 && c->again) /* it may have died after it was filled */
                 r = data_directory_make_empty(p.path, tag, reterr);
         if (r >= 0)

@@ -57,7 +57,7 @@ int script_output_run(const Call *c, json_t **ret, char **reterr) {
         int r;
 
         if (!method)
-                return fail(reterr, -EINVAL, "'%s' is no script that is run here", SHORT(script));
+                return fail(reterr, -EINVAL, "unknown script '%s'", SHORT(script));
         r = method_files(c->job, c->step, method, &files);
         if (r >= 0 &&
             path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
@@ -67,9 +67,10 @@ int script_output_run(const Call *c, json_t **ret, char **reterr) {
         if (earlier > 0)
                 (void) json_array_append_new(
                         list,
-                        json_sprintf("%s%zu earlier line%s only in the journal of %s; see there: journalctl -u %s",
-                                     earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
-                                     earlier == 1 ? " is" : "s are", c->address, unit));
+                        json_sprintf(
+                                "%s%zu earlier line%s only in the journal of %s; on that host, see: journalctl -u %s",
+                                earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
+                                earlier == 1 ? " is" : "s are", c->address, unit));
         STRV_FOREACH (line, lines)
                 (void) json_array_append_new(list, json_string(*line));
         *ret = json_pack("{sO}", "lines", list);

@@ -25,9 +25,9 @@ static int check_timer_date(const Call *c, const char *timer, const char *on, ch
                 r = sd_bus_get_property_trivial(c->bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Timer",
                                                 "NextElapseUSecRealtime", NULL, 't', &next);
         if (r < 0)
-                return fail(reterr, r, "the next date of %s is not known: %s", timer, strerror(-r));
+                return fail(reterr, r, "the next date of %s is unknown: %s", timer, strerror(-r));
         return next == 0 || next == UINT64_MAX
-                       ? fail(reterr, -EINVAL, "systemd finds no date in '%s' that is still to come; " TRY, on, on)
+                       ? fail(reterr, -EINVAL, "systemd finds no future date in '%s'; " TRY, on, on)
                        : 0;
 }
 
@@ -42,7 +42,7 @@ static int set(const Call *c, const char *node, const char *timer, const json_t 
                 return r;
         r = unit_run_verb(c->bus, "StartUnit", timer, UNIT_TIMEOUT, &why);
         if (r < 0)
-                return fail(reterr, -EINVAL, "%s could not be started (%s); is '%s' a date? " TRY, timer,
+                return fail(reterr, -EINVAL, "%s could not be started (%s); is '%s' a valid date? " TRY, timer,
                             error_text(why, r), on, on);
         return check_timer_date(c, timer, on, reterr);
 }
@@ -65,10 +65,11 @@ static int check_others(const json_t *nodes, char **reterr) {
         json_array_foreach (all, i, other)
                 json_array_foreach ((json_t *) nodes, k, node)
                         if (json_has_string(json_object_get(other, "nodes"), json_string_value(node)))
-                                return fail(
-                                        reterr, -EEXIST,
-                                        "%s is scheduled already, for '%s'; remove that first: dhetcd unschedule %s",
-                                        json_string_value(node), json_get_string(other, "on"), json_string_value(node));
+                                return fail(reterr, -EEXIST,
+                                            "%s is already scheduled for '%s'; remove that schedule first: dhetcd "
+                                            "unschedule %s",
+                                            json_string_value(node), json_get_string(other, "on"),
+                                            json_string_value(node));
         return all ? 0 : -ENOMEM;
 }
 
@@ -96,7 +97,7 @@ int set_timer_run(const Call *c, json_t **ret, char **reterr) {
         int r;
 
         if (!node || address_check(node) < 0 || (schedule && (!on || !add_timer_takes(on))))
-                return fail(reterr, -EINVAL, "a timer has the address of a node, and a date or none");
+                return fail(reterr, -EINVAL, "SetTimer needs the address of a node, and a schedule needs a valid date");
         timer = add_timer_name(node);
         if (!timer)
                 return -ENOMEM;

@@ -110,7 +110,7 @@ static int add_difference(json_t *list, const char *what, const char *was, const
         if (streq(was, is))
                 return 0;
         return json_array_append_new(
-                list, json_sprintf("%s was %s and is %s", what, *was ? was : "not there", *is ? is : "not there"));
+                list, json_sprintf("%s was %s and is now %s", what, *was ? was : "missing", *is ? is : "missing"));
 }
 
 static int add_unit_differences(const Call *c, const json_t *note, json_t *list, char **reterr) {
@@ -131,7 +131,7 @@ int compare_run(const Call *c, json_t **ret, char **reterr) {
         int r = path && list ? snapshot_compare(path, &differences, reterr) : -ENOMEM;
 
         STRV_FOREACH (d, differences)
-                (void) json_array_append_new(list, json_string(*d) ?: json_string("a file whose name is no UTF-8"));
+                (void) json_array_append_new(list, json_string(*d) ?: json_string("a file whose name is not UTF-8"));
         if (r >= 0)
                 r = read_snapshot_note(path, &note, reterr);
         if (r >= 0)

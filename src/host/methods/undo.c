@@ -138,7 +138,7 @@ static int undo_all(const Call *c, const json_t *before, bool data_was_moved, ch
                 r = unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
                 if (r < 0)
                         return fail_prefix(reterr, r,
-                                           "the files are restored, but systemd did not read its unit files again");
+                                           "the files are restored, but systemd did not reload its unit files");
         }
         if (r >= 0 && was_active)
                 r = start_etcd(c, reterr);
@@ -153,13 +153,14 @@ static int check_restored(const Call *c, const json_t *before, bool data_was_mov
         int r = list ? unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr) : -ENOMEM;
 
         if (r >= 0 && unit_runs(&unit) != ran)
-                return fail(reterr, -EUCLEAN, "this host is not as it was: %s %s", DH_ETCD_UNIT,
-                            ran ? "does not run" : "runs");
+                return fail(reterr, -EUCLEAN, "this host is not fully restored: %s %s", DH_ETCD_UNIT,
+                            ran ? "is not running" : "runs");
         if (r >= 0 && data_was_moved)
                 r = places_compare(json_object_get(before, "places"), list);
         if (r < 0 || json_array_size(list) == 0)
                 return r;
-        return fail(reterr, -EUCLEAN, "this host is not as it was: %s", json_string_value(json_array_get(list, 0)));
+        return fail(reterr, -EUCLEAN, "this host is not fully restored: %s",
+                    json_string_value(json_array_get(list, 0)));
 }
 
 static bool is_rehearsal(const Call *c) {
@@ -235,7 +236,7 @@ int undo_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
         if (r > 0)
-                call_event(c, EVENT_HOST_RESTORED, LOG_NOTICE, "This host is as it was before the job");
+                call_event(c, EVENT_HOST_RESTORED, LOG_NOTICE, "This host was restored to its state before the job");
         *ret = json_pack("{sb}", "changed", r > 0);
         return *ret ? 0 : -ENOMEM;
 }

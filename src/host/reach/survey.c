@@ -88,7 +88,7 @@ static int make_input(const Call *c, const Stage *kept, char **ret, char **reter
 int survey_run(const Call *c, json_t **ret, char **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", NULL };
         _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
-        Command command = { "survey", "Which clients and peers work", argv, UNIT_TIMEOUT, .network = true };
+        Command command = { "survey", "Checking clients and peers", argv, UNIT_TIMEOUT, .network = true };
         _cleanup_(stage_done) Stage kept = {};
         int r;
 
@@ -116,7 +116,7 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
 
         *ret = json_loads(output, 0, NULL);
         if (!*ret)
-                return fail(reterr, -EBADMSG, "dhetcd-survey gave no answer, or one of more than %u KiB",
+                return fail(reterr, -EBADMSG, "dhetcd-survey gave no answer, or one larger than %u KiB",
                             SURVEY_ANSWER_SIZE_MAX >> 10);
         return 0;
 }

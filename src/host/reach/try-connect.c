@@ -112,7 +112,8 @@ int connect_all(char *const *urls, unsigned n) {
 
 int try_connect_run(const Call *c, json_t **ret, char **reterr) {
         const char *argv[2 + URLS_MAX + 1] = { DHETCD_LIBEXEC_DIR "/dhetcd-host", "connect" };
-        const Command command = { "connect", "Which hosts can be reached", argv, UNIT_TIMEOUT, .network = true };
+        const Command command = { "connect", "Checking which hosts are reachable", argv, UNIT_TIMEOUT,
+                                  .network = true };
         const json_t *urls = c->request.try_connect.urls;
         char text[OUTPUT_SIZE_MAX], address[ADDRESS_MAX], *rest = NULL;
         _cleanup_json_ json_t *results = json_array();
@@ -131,7 +132,7 @@ int try_connect_run(const Call *c, json_t **ret, char **reterr) {
         }
         r = command_run(c->bus, &command, text, sizeof(text), &why);
         if (r < 0)
-                return fail(reterr, r, "no connection can be tried from here: %s", error_text(why, r));
+                return fail(reterr, r, "connections cannot be tested from this host: %s", error_text(why, r));
         for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
                 if (json_array_append_new(results, json_string(line)) < 0)
                         return -ENOMEM;

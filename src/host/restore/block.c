@@ -37,7 +37,7 @@ static int write_block(const Call *c, const char *text, char **reterr) {
 
         r = mkdir_durable(DROP_INS, 0755);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", DROP_INS, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", DROP_INS, strerror(-r));
         r = write_file_durable(BLOCK_PATH, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be written: %s", BLOCK_PATH, strerror(-r));

@@ -88,7 +88,7 @@ static int stage_data(const Call *c, char **reterr) {
                 return r;
         r = backup_check(b, c->request.restore.sha256 ?: "", reterr);
         if (r < 0)
-                return fail_prefix(reterr, r, "what has arrived is not the backup that was proved");
+                return fail_prefix(reterr, r, "the received file differs from the backup that was verified");
         r = make_command(c, b, &command, reterr);
         if (r < 0)
                 return r;
@@ -117,7 +117,7 @@ static int swap_staged(const Call *c, const char *step, const json_t *note, char
         if (!tag || !path)
                 return -ENOMEM;
         if (data_directory_runs(path))
-                return fail(reterr, -EBUSY, "an etcd that is not %s runs on %s; stop it", DH_ETCD_UNIT, path);
+                return fail(reterr, -EBUSY, "an etcd other than %s is running on %s; stop it", DH_ETCD_UNIT, path);
 
         r = data_swap(path, tag, reterr);
         if (r < 0)
@@ -223,5 +223,5 @@ int restore_run(const Call *c, json_t **ret, char **reterr) {
         for (size_t i = 0; i < ELEMENTSOF(actions); i++)
                 if (streq(actions[i].name, c->request.restore.action))
                         return actions[i].run(c, reterr);
-        return fail(reterr, -EINVAL, "'%s' is no action of Restore", SHORT(c->request.restore.action ?: ""));
+        return fail(reterr, -EINVAL, "'%s' is not a valid action of Restore", SHORT(c->request.restore.action ?: ""));
 }

@@ -71,11 +71,10 @@ static char *advise_on_home(const Config *config, const char *line, const char *
         const char *present = config->script_copy_paths ?: "";
         bool is_folder = !streq(allowed, path) || strstr(line, "directory");
 
-        return format(
-                "It could not write %s, since scripts see a read-only file system. With CopyPaths= it writes to a "
-                "copy. Run on every node: %s %s && mkdir -p " DROP_IN_FOLDER
-                " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
-                path, is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed);
+        return format("It could not write %s, because scripts see a read-only file system. With CopyPaths= it writes "
+                      "to a copy. Run on every node: %s %s && mkdir -p " DROP_IN_FOLDER
+                      " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
+                      path, is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed);
 }
 
 /* Returns a sentence with the setting that lets the script write, or NULL if that is not the cause. Caller frees. */
@@ -89,14 +88,14 @@ static char *advise_on_paths(const Config *config, const char *unit) {
         path = last_path(line);
         allowed = path ? path_to_allow(path) : NULL;
         if (!allowed)
-                return strdup("It met a read-only file system. Name what it needs to write in WritePaths= of the "
-                              "section [scripts] in /etc/dhetcd/dhetcd.conf, on every node");
+                return strdup("It tried to write to a read-only file system. List the paths that it needs in "
+                              "WritePaths= in the section [scripts] of /etc/dhetcd/dhetcd.conf, on every node");
 
         if (path_is_below(allowed, "/root") || path_is_below(allowed, "/home"))
                 return advise_on_home(config, line, path, allowed);
 
-        return format("It could not write %s, since scripts see a read-only file system. WritePaths= allows that, with "
-                      "a snapshot for the rollback; CopyPaths= would discard the changes. Run on every node: "
+        return format("It could not write %s, because scripts see a read-only file system. WritePaths= allows that, "
+                      "with a snapshot for the rollback; CopyPaths= would discard the changes. Run on every node: "
                       "mkdir -p " DROP_IN_FOLDER " && printf '[scripts]\\nWritePaths=%s%s%s\\n' >" DROP_IN_FOLDER
                       "/write-paths.conf",
                       path, present, *present ? " " : "", allowed);
@@ -107,15 +106,14 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
         _cleanup_free_ char *advice = NULL;
 
         if (status == SCRIPT_EXIT_NAMESPACE)
-                return fail(
-                        reterr, -EREMOTEIO,
-                        "the vendor's script \"%s\" was not run, since systemd could not set up its sandbox (%s). See "
-                        "there, if need be after \"systemd-analyze log-level debug\" and another try: "
-                        "journalctl -u 'dhetcd-exec-*'",
-                        script, result);
+                return fail(reterr, -EREMOTEIO,
+                            "the vendor's script \"%s\" was not run, because systemd could not set up its sandbox "
+                            "(%s). For more detail, run \"systemd-analyze log-level debug\" and try again. On that "
+                            "host, see: journalctl -u 'dhetcd-exec-*'",
+                            script, result);
 
         advice = advise_on_paths(config, unit);
         return fail(reterr, -EREMOTEIO,
-                    "the vendor's script \"%s\" failed (%s, status %d). What it said: journalctl DHETCD_JOB=%s%s%s",
+                    "the vendor's script \"%s\" failed (%s, status %d). Its output: journalctl DHETCD_JOB=%s%s%s",
                     script, result, status, c->job, advice ? ". " : "", advice ?: "");
 }

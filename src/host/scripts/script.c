@@ -179,10 +179,9 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
 
         /* ProtectHome= keeps these read-only, for the script and for the undo. */
         if (strv_contains(around->writable, "/root") || strv_contains(around->writable, "/home"))
-                return fail(
-                        reterr, -EPERM,
-                        "WritePaths= would make all of /root or /home writable. Name a folder there that exists, or "
-                        "use CopyPaths=");
+                return fail(reterr, -EPERM,
+                            "WritePaths= would make all of /root or /home writable. Name an existing folder below it, "
+                            "or use CopyPaths=");
         return 0;
 }
 
@@ -213,7 +212,7 @@ static int make_work_folder(const Script *s, const char *path, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r));
         if (mkdir(path, 0700) < 0 || chmod(path, 01777) < 0)
-                return fail(reterr, -errno, "%s cannot be made: %s", path, strerror(errno));
+                return fail(reterr, -errno, "%s cannot be created: %s", path, strerror(errno));
 
         return s->package ? copy_package(s->package, path, reterr) : 0;
 }

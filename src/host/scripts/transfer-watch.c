@@ -35,7 +35,7 @@ static int suspend_timeout(const Call *c, char **reterr) {
 
         r = mkdir_durable(DROP_IN_FOLDER, 0755);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", DROP_IN_FOLDER, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", DROP_IN_FOLDER, strerror(-r));
 
         r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
         if (r < 0)
@@ -95,11 +95,11 @@ static void note_long_transfer(TransferWatch *w) {
 
         w->is_long = true;
         call_event(w->call, EVENT_STEP_PROGRESS, LOG_INFO,
-                   "etcd is still receiving its data; it is waited for as long as data arrives");
+                   "etcd is still receiving its data; the job waits as long as data arrives");
 
         r = suspend_timeout(w->call, &why);
         if (r < 0)
-                call_event(w->call, EVENT_WARNING, LOG_WARNING, "TimeoutStartSec= of %s may end the transfer: %s",
+                call_event(w->call, EVENT_ETCD_SLOW, LOG_WARNING, "TimeoutStartSec= of %s may end the transfer: %s",
                            DH_ETCD_UNIT, error_text(why, r));
 }
 
@@ -165,8 +165,8 @@ int transfer_wait(TransferWatch *w, char **reterr) {
         span_to_string(w->stall_timeout, span);
         if (w->stalled)
                 return fail(reterr, -EREMOTEIO,
-                            "etcd has stored no data for %s; see there: journalctl -u %s. On a very slow link, raise "
-                            "StepTimeoutSec= in the section [job] of /etc/dhetcd/dhetcd.conf",
+                            "etcd has stored no data for %s; on that host, see: journalctl -u %s. On a very slow link, "
+                            "raise StepTimeoutSec= in the section [job] of /etc/dhetcd/dhetcd.conf",
                             span, DH_ETCD_UNIT);
         if (r == -ETIMEDOUT)
                 return fail(reterr, -EREMOTEIO,

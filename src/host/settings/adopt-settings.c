@@ -59,7 +59,7 @@ static int place_file(const Call *c, const Stage *s, json_t *values, const char 
 
         if (!encoded || id[strspn(id, CONFIG_KEY_CHARACTERS ".")] != '\0' ||
             base64_decode(encoded, &content.data, &content.size) < 0)
-                return fail(reterr, -ENOENT, "the members' file %s, their %s, could not be fetched", SHORT(path),
+                return fail(reterr, -ENOENT, "the members' file %s (setting %s) could not be fetched", SHORT(path),
                             SHORT(id));
         if (is_provided(s, path, &content))
                 return 0;

@@ -36,7 +36,7 @@ static int find_account(Account *ret, char **reterr) {
                 return 0;
         p = getpwnam("etcd");
         if (!p)
-                return fail(reterr, -ESRCH, "there is no user etcd");
+                return fail(reterr, -ESRCH, "the user etcd does not exist");
         ret->uid = p->pw_uid;
         ret->n_groups = GROUPS_MAX;
         if (getgrouplist("etcd", p->pw_gid, ret->groups, &ret->n_groups) < 0)
@@ -92,7 +92,7 @@ int settings_file_read(const char *path, char **ret, size_t *ret_size, char **re
         int r;
 
         if (*path != '/')
-                return fail(reterr, -EINVAL, "'%s' is a relative path; write it in full", SHORT(path));
+                return fail(reterr, -EINVAL, "'%s' is a relative path; use an absolute path", SHORT(path));
         r = find_account(&account, reterr);
         if (r < 0)
                 return r;
@@ -101,7 +101,7 @@ int settings_file_read(const char *path, char **ret, size_t *ret_size, char **re
         fd = real ? open_as(&account, real) : -errno;
         if (fd == -EPERM)
                 return fail(reterr, fd,
-                            "the owner and mode of %s, or of a directory above it, do not let the user etcd read it",
+                            "the owner or mode of %s, or of a parent directory, prevents the user etcd from reading it",
                             SHORT(path));
         if (fd == -EBADFD)
                 return fail(reterr, fd, "%s is empty, or not a regular file", SHORT(path));
@@ -208,7 +208,7 @@ int settings_run(const Call *c, json_t **ret, char **reterr) {
                 explicit_bzero(data, size);
                 total += size;
                 if (total > SETTINGS_FILES_SIZE_MAX)
-                        return fail(reterr, -EFBIG, "the files that %s names have more than 640 KiB together",
+                        return fail(reterr, -EFBIG, "the files named in %s are larger than 640 KiB in total",
                                     DH_ETCD_CONFIG);
                 if (!encoded || json_object_set_new(files, id, json_string(encoded)) < 0)
                         return -ENOMEM;

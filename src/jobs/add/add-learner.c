@@ -43,12 +43,12 @@ static int add_learner_check(void *world, char **reterr) {
         int r = find_added_member(w, &m, reterr);
 
         if (r > 0 && m.learner && m.id == learner_host(w)->member_id)
-                return skip_step(reterr, "it was added before the members were restarted");
+                return skip_step(reterr, "the learner was added before the members were restarted");
         if (r == 0 && learner_host(w)->member_id != 0)
-                return fail(reterr, -ENOENT, "somebody else has removed the learner %s meanwhile",
+                return fail(reterr, -ENOENT, "somebody else removed the learner %s during the job",
                             learner_host(w)->address);
         if (r > 0)
-                return fail(reterr, -EEXIST, "%s became a member meanwhile, and not by this job",
+                return fail(reterr, -EEXIST, "%s was added to the cluster by somebody else during the job",
                             learner_host(w)->address);
         return r < 0 ? r : 1;
 }
@@ -117,7 +117,7 @@ static int add_learner_prove(void *world, char **reterr) {
 
 static void add_learner_foresee(void *world, StepForecast *f) {
         f->seconds = 2;
-        f->why = "a learner has no vote: the quorum stays as it is. etcd waits 5 s after any member's restart";
+        f->why = "a learner has no vote, so the quorum does not change. etcd waits 5 s after any member's restart";
 }
 
 const Step step_add_learner = {
@@ -147,7 +147,7 @@ static int add_early_check(void *world, char **reterr) {
 
 static void add_early_foresee(void *world, StepForecast *f) {
         f->skipped = work_members(world) < EARLY_VOTERS_MIN;
-        f->why = f->skipped ? TOO_FEW_VOTERS : "only with a new CA: after the restarts etcd would make it wait for 5 s";
+        f->why = f->skipped ? TOO_FEW_VOTERS : "only with a new CA: after the restarts, etcd would delay this by 5 s";
 }
 
 const Step step_add_early = {

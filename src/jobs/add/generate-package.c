@@ -50,7 +50,7 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
         if (strv_length(package->nodes) == 0) /* only the packager can tell, when the new nodes unpack it */
                 return 1;
         if (!streq(package->cluster_id, w->roster.cluster_id))
-                return fail(reterr, -EUCLEAN, "the package is of cluster %s instead of %s",
+                return fail(reterr, -EUCLEAN, "the package is for cluster %s instead of %s",
                             package->cluster_id ?: "(none)", w->roster.cluster_id);
         if (strv_length(package->nodes) != strv_length(nodes))
                 return fail(reterr, -EUCLEAN, "the package lists %zu nodes instead of %zu", strv_length(package->nodes),
@@ -98,10 +98,10 @@ static void note_if_pinned(Work *w, const Host *h, const Certificates *trusted) 
         if (!anchor || X509_cmp(anchor, tls.client.chain.items[0]) != 0 ||
             X509_NAME_cmp(X509_get_subject_name(anchor), X509_get_issuer_name(anchor)) == 0)
                 return;
-        work_event(w, EVENT_WARNING, LOG_NOTICE, h,
+        work_event(w, EVENT_CERTIFICATE_NOTE, LOG_NOTICE, h,
                    "%s: The CA of its client port is not in its own files, so the package and the clients of new nodes "
-                   "trust its certificate itself. When you renew that certificate, add the CA to their cacert. With "
-                   "CAFile= in /etc/dhetcd/dhetcd.conf, jobs pass the CA on",
+                   "trust its certificate directly. When you renew that certificate, add the CA to their cacert. If "
+                   "CAFile= is set in /etc/dhetcd/dhetcd.conf, jobs distribute the CA",
                    h->address);
 }
 
@@ -142,7 +142,7 @@ static int generate_apply(void *world, char **reterr) {
         if (r >= 0)
                 r = write_file_durable(to, data, size, 0600, (uid_t) -1, (gid_t) -1);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be kept as %s: %s", from, to, strerror(-r));
+                return fail(reterr, r, "%s cannot be saved as %s: %s", from, to, strerror(-r));
         explicit_bzero(data, size);
 
         return trust_package(w, to, reterr);

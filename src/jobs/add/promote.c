@@ -99,14 +99,13 @@ static int promote_prove(void *world, char **reterr) {
 
         r = has_vote(w, reterr);
         if (r <= 0)
-                return r < 0 ? r : fail(reterr, -EUCLEAN, "%s is still no voter after its promotion", new->address);
+                return r < 0 ? r : fail(reterr, -EUCLEAN, "%s is still not a voter after its promotion", new->address);
         r = cluster_wait_caught_up(w, new, w->config->step_timeout_usec, reterr);
         if (r < 0)
                 return r;
         r = etcd_is_learner_metric(w->etcd, new->client_url, ETCD_TIMEOUT, reterr);
         if (r != 0)
-                return r < 0 ? r
-                             : fail(reterr, -EUCLEAN, "%s still says of itself that it is a learner", new->client_url);
+                return r < 0 ? r : fail(reterr, -EUCLEAN, "%s still reports that it is a learner", new->client_url);
 
         return cluster_prove_write(w, new, reterr);
 }
@@ -116,15 +115,14 @@ static void promote_foresee(void *world, StepForecast *f) {
 
         if (w->request->nodes[1]) /* the nodes of such a job wait for etcd in turns */
                 f->seconds = 3;
-        f->why =
-                "with the last node's vote the point of no return: from there on what fails is tried again, not undone";
+        f->why = "promoting the last node is the point of no return: later steps are retried, not rolled back";
 }
 
 const Step step_promote = {
         .name = "promote",
         .title = "Promoting the learner to a voting member",
         .asks = CHANGES_MEMBERS | CHANGES_NEW,
-        .undoes = "the voter is removed from the member list; once all nodes vote, only by \"dhetcd rollback\"",
+        .undoes = "the voter is removed from the member list; once all nodes vote, that needs \"dhetcd rollback\"",
         .foresee = promote_foresee,
         .each_node = true,
         .point_of_no_return = true,

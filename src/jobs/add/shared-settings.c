@@ -34,7 +34,7 @@ int settings_announce(Work *w, char **reterr) {
         if (!source) /* the check of the members' config.yaml says why */
                 return 0;
         if (source->facts.config.settings_error)
-                return fail(reterr, -EUCLEAN, "%s: the new nodes cannot take over this member's settings: %s",
+                return fail(reterr, -EUCLEAN, "%s: this member's settings cannot be copied to the new nodes: %s",
                             source->address, source->facts.config.settings_error);
 
         json_object_foreach ((json_t *) source->facts.config.all_settings, key, value) {
@@ -53,6 +53,6 @@ int settings_announce(Work *w, char **reterr) {
         list = strv_join(lines, ", ");
         if (!list)
                 return -ENOMEM;
-        work_event(w, EVENT_WARNING, LOG_INFO, source, "The new node takes over from the members: %s", list);
+        work_event(w, EVENT_JOB_NOTE, LOG_INFO, source, "The new node gets these settings from the members: %s", list);
         return 0;
 }

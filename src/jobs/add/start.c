@@ -29,10 +29,10 @@ int start_check_unit(Work *w, Host *new, char **reterr) {
         if (r < 0)
                 return r;
         if (!streq(new->facts.unit.active_state, "active"))
-                return fail(reterr, -EHOSTDOWN, "%s: %s is %s, not active. See \"journalctl -u %s\" there",
+                return fail(reterr, -EHOSTDOWN, "%s: %s is %s, not active. On that host, see: journalctl -u %s",
                             new->address, DH_ETCD_UNIT, new->facts.unit.active_state ?: "unknown", DH_ETCD_UNIT);
         if (!streq(new->facts.unit.unit_file_state, "enabled"))
-                return fail(reterr, -EUCLEAN, "%s: %s is not enabled, it would not start at boot", new->address,
+                return fail(reterr, -EUCLEAN, "%s: %s is not enabled, so it would not start at boot", new->address,
                             DH_ETCD_UNIT);
         return 0;
 }
@@ -50,7 +50,7 @@ static int check_started(Work *w, Host *new, char **reterr) {
         if (r < 0)
                 return r;
         if (status.member_id != new->member_id)
-                return fail(reterr, -EUCLEAN, "%s answers as another member than the one that was added",
+                return fail(reterr, -EUCLEAN, "%s answers with a different member ID from the one that was added",
                             new->client_url);
         if (!status.learner)
                 return fail(reterr, -EUCLEAN, "%s answers, but not as a learner", new->client_url);
@@ -87,7 +87,7 @@ const Step step_start = {
         .title = "Starting etcd on the new node",
         .changes = CHANGES_NEW,
         .scripts = scripts,
-        .undoes = "etcd is stopped and disabled there, its data moved aside, the files are as before",
+        .undoes = "etcd is stopped and disabled, its data is moved aside, and the files are restored",
         .foresee = start_foresee,
         .each_node = true,
         .apply = start_apply,

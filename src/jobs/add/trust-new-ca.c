@@ -153,7 +153,7 @@ static int trust_new_ca_check(void *world, char **reterr) {
         if (lacks_any(&lacking) || lacking.unproven.n > 0)
                 return 1;
 
-        return skip_step(reterr, "the CA is the one the members trust already");
+        return skip_step(reterr, "the members already trust the CA");
 }
 
 static bool restart_all(Work *w, const Host *h) {
@@ -227,8 +227,10 @@ static int restart_if_refused(Work *w, char **reterr) {
                 if (r > 0)
                         continue;
 
-                work_progress(w, "the members' files have the CA, but a running member refuses %s: they are restarted",
-                              node->address);
+                work_progress(
+                        w,
+                        "the members' files have the CA, but a running member refuses %s, so the members are restarted",
+                        node->address);
                 return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
         }
         return 0;
@@ -275,13 +277,12 @@ static int trust_new_ca_prove(void *world, char **reterr) {
 static void trust_new_ca_foresee(void *world, StepForecast *f) {
         f->restarts = CHANGES_MEMBERS;
         f->perhaps = true;
-        f->why = "only where config_generator.sh makes a new CA: a running etcd reads the CAs it trusts only when it "
-                 "starts";
+        f->why = "only if config_generator.sh creates a new CA, because etcd reads its trusted CAs only when it starts";
 }
 
 const Step step_trust_new_ca = {
         .name = "trust-new-ca",
-        .title = "Making the members trust the new CA beside the present one",
+        .title = "Making the members trust the new CA in addition to the present one",
         .changes = CHANGES_MEMBERS,
         .undoes = "the members get their old files back, without a restart",
         .foresee = trust_new_ca_foresee,

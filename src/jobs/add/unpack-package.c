@@ -84,7 +84,7 @@ static int check_new(Work *w, Host *h, char **reterr) {
                 return r;
         if (!facts->has_config)
                 return fail(reterr, -EUCLEAN, "%s: %s is not usable after unpacking: %s", h->address, DH_ETCD_CONFIG,
-                            facts->config_error ?: "it is not there");
+                            facts->config_error ?: "it does not exist");
         if (!streq(facts->config.name, h->name))
                 return fail(reterr, -EUCLEAN, "%s: %s names member '%s' instead of '%s'", h->address, DH_ETCD_CONFIG,
                             facts->config.name ?: "", h->name);
@@ -93,7 +93,7 @@ static int check_new(Work *w, Host *h, char **reterr) {
                             facts->config.initial_advertise_peer_urls ?: "", h->peer_url);
         if (!streq(facts->config.initial_cluster_token, w->roster.cluster_id) ||
             !streq(facts->cluster_id, w->roster.cluster_id))
-                return fail(reterr, -EUCLEAN, "%s: %s is not of cluster %s", h->address, DH_ETCD_LATEST,
+                return fail(reterr, -EUCLEAN, "%s: %s does not belong to cluster %s", h->address, DH_ETCD_LATEST,
                             w->roster.cluster_id);
         return 0;
 }
@@ -160,7 +160,7 @@ const Step step_unpack = {
         .changes = CHANGES_NEW,
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .scripts = scripts,
-        .undoes = "the new nodes have the files that they had",
+        .undoes = "the new nodes get their old files back",
         .foresee = unpack_foresee,
         .apply = unpack_apply,
 };

@@ -60,7 +60,7 @@ static int copy_files(const char *to, char **reterr) {
                 return fail(reterr, r, "%s cannot be removed: %s", to, strerror(-r));
         r = mkdir_durable(to, 0700);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", to, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", to, strerror(-r));
         return snapshot_copy_now(roots, to, reterr);
 }
 

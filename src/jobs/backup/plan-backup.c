@@ -44,7 +44,7 @@ static int plan_voters(Work *w, const View *v) {
 
                 host_set_lost(h, m->health <= MEMBER_OTHER);
                 if (!member_answers(m))
-                        work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
+                        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
                                    m->error);
         }
         return work_set_voters(w);
@@ -90,7 +90,7 @@ static int save_apply(void *world, char **reterr) {
 
 static const Step step_save = {
         .name = "save",
-        .title = "Saving a snapshot of etcd's data",
+        .title = "Saving a backup of etcd's data",
         .refuses = true,
         .apply = save_apply,
 };

@@ -26,9 +26,10 @@ static int check_package(Work *w, char **reterr) {
                 const char *address = json_get_string(member, "address");
 
                 if (address && address_check(address) >= 0 && restore_package_number(b, address) == 0)
-                        work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                                   "The backup has no configuration for %s: a restore needs etcd installed there",
-                                   address);
+                        work_event(
+                                w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                                "The backup has no configuration for %s, so a restore needs etcd to be installed there",
+                                address);
         }
         return 0;
 }
@@ -41,8 +42,8 @@ static int summarize(Work *w, char **reterr) {
         if (!locked_out)
                 return -ENOMEM;
         if (b->locked_out)
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                           "No password is known with which these client folders log in to the backup's data: %s",
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "These client folders have no known password that the backup's data accepts: %s",
                            locked_out);
 
         return txn_remember(w->transaction, "summary",
@@ -64,7 +65,7 @@ static int prove_apply(void *world, char **reterr) {
         if (!name) {
                 backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
                 if (newest.usec == 0)
-                        return fail(reterr, -ENOENT, "this host has no good backup; make one: dhetcd backup");
+                        return fail(reterr, -ENOENT, "this host has no good backup; create one: dhetcd backup");
                 name = newest.job;
         }
 

@@ -155,7 +155,7 @@ static int proof_message(Work *w, sd_bus *bus, const char *unit, const char *scr
         UnitProperties p;
         int r;
 
-        r = unit_properties_open(bus, unit, "Proving a backup in a throwaway etcd", &p);
+        r = unit_properties_open(bus, unit, "Verifying a backup in a throwaway etcd", &p);
         if (r < 0)
                 return r;
 
@@ -185,7 +185,7 @@ static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
                 return r;
         r = sd_bus_open_system(&bus);
         if (r < 0)
-                return fail(reterr, r, "the system bus cannot be reached: %s", strerror(-r));
+                return fail(reterr, r, "the system bus is unreachable: %s", strerror(-r));
         r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
         if (r < 0)
                 return r;
@@ -220,11 +220,11 @@ static int ask_for_proof(Work *w, const HostFacts *own, json_t *logins, json_t *
         if (work_sleep(w, 0) == -ECANCELED)
                 return -ECANCELED;
         if (r < 0)
-                return fail(reterr, -EIO, "the backup could not be proved: %s", error_text(why, ran < 0 ? ran : r));
+                return fail(reterr, -EIO, "the backup could not be verified: %s", error_text(why, ran < 0 ? ran : r));
 
         r = (int) json_get_integer(*ret, "error", 0);
         if (r == -EREMOTEIO)
-                return fail(reterr, r, "%s is damaged, or of another version of etcd: %s", w->backup->path,
+                return fail(reterr, r, "%s is damaged, or from another version of etcd: %s", w->backup->path,
                             json_get_string(*ret, "why") ?: "?");
         if (r < 0)
                 return fail(reterr, r, "%s", error_text(json_get_string(*ret, "why"), r));
@@ -248,21 +248,19 @@ int proof_run(Work *w, const char *name, const HostFacts *own, char **reterr) {
         }
 
         if (!json_object_get(result, "revision"))
-                return fail(
-                        reterr, -EACCES,
-                        "the password of the root client does not log in to the data of %s, and the backup has none "
-                        "that does. Use an archive of \"dhetcd backup --export\", which has the passwords of its "
-                        "time, or write those into the files %s/*/password first",
-                        b->path, DH_CLIENT_DIR);
+                return fail(reterr, -EACCES,
+                            "the data of %s does not accept the root client's password, and the backup contains none "
+                            "that it accepts. Use an archive from \"dhetcd backup --export\", which contains the "
+                            "passwords of its time, or first write those passwords into the files %s/*/password",
+                            b->path, DH_CLIENT_DIR);
         mark_backup(w, name, 0);
 
         b->revision = json_get_integer(result, "revision", 0);
         (void) snprintf(b->sha256, sizeof(b->sha256), "%s", json_get_string(result, "sha256") ?: "");
         if (json_get_string(result, "alarms"))
-                work_event(
-                        w, EVENT_WARNING, LOG_WARNING, NULL,
-                        "The backup has an alarm (%s), with which etcd refuses writes. After a restore, run: %s alarm "
-                        "disarm",
-                        json_get_string(result, "alarms"), DH_ETCDCTL);
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "The backup has an alarm (%s) that makes etcd refuse writes. After a restore, run: %s alarm "
+                           "disarm",
+                           json_get_string(result, "alarms"), DH_ETCDCTL);
         return sort_logins(b, present, logins, json_object_get(result, "logins"));
 }

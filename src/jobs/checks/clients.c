@@ -96,7 +96,7 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
 
                 f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s",
                                 json_array_size(folders) > 1 ? "s" : "", names ?: "?",
-                                faults->examiner->moment == MOMENT_GATE ? " (as the job would leave it)" : "", text);
+                                faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text);
                 finding_command(f, address, "ls -lL %s/%s # %s", DH_CLIENT_DIR,
                                 shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"), advice);
                 if (f)
@@ -145,7 +145,7 @@ static void examine_broken(Faults *faults, const ViewClient *client) {
 void check_clients_broken(Examiner *e, const ViewHost *h) {
         examine_folders(
                 e, h, examine_broken,
-                "check endpoints, cacert, authority, cert, key and password there, and the firewalls on the way");
+                "check its files endpoints, cacert, authority, cert, key and password, and any firewalls in between");
 }
 
 /* ---- out of date ---- */
@@ -187,7 +187,7 @@ static void examine_incomplete(Faults *faults, const ViewClient *client) {
 
                 if (will_vote && member_works(m) && m->id != e->view->job.leaving && !may_reach(e->view, client, m))
                         add_fault(faults, client, member_label(m),
-                                  format("no endpoint leads to the member %s", member_label(m)));
+                                  format("no endpoint reaches the member %s", member_label(m)));
         }
 }
 

@@ -16,11 +16,11 @@ void check_config_unusable(Examiner *e, const ViewMember *m, const HostFacts *fa
         if (!facts || member_never_started(m) || facts->has_config)
                 return;
 
-        f = finding_add(e, m->address, NULL, "%s", facts->config_error ?: DH_ETCD_CONFIG " is not there");
+        f = finding_add(e, m->address, NULL, "%s", facts->config_error ?: DH_ETCD_CONFIG " does not exist");
         finding_command(f, m->address, "cd %s && %s etcd unpackage-server NODE-NUMBER", DH_SYSCONFIG_DIR,
                         DH_CONFIG_PACKAGER);
         finding_message(f, "%s: %s is not usable: %s", m->address, DH_ETCD_CONFIG,
-                        facts->config_error ?: "it is not there");
+                        facts->config_error ?: "it does not exist");
 }
 
 /* ---- initial-cluster ---- */
@@ -123,10 +123,10 @@ static Finding *compare_cluster_id(Examiner *e, const ViewMember *m, const HostF
         const char *token = facts->config.initial_cluster_token;
 
         if (!streq(facts->cluster_id, expected))
-                return finding_add(e, m->address, NULL, "%s is of cluster '%s', not '%s'", DH_ETCD_LATEST,
+                return finding_add(e, m->address, NULL, "%s belongs to cluster '%s', not '%s'", DH_ETCD_LATEST,
                                    facts->cluster_id ?: "", expected);
         if (token && !streq(token, expected) && !(e->view->scratch && m->learner))
-                return finding_add(e, m->address, NULL, "%s: initial-cluster-token: %s, but %s leads to %s",
+                return finding_add(e, m->address, NULL, "%s: initial-cluster-token: %s, but %s points to %s",
                                    DH_ETCD_CONFIG, token, DH_ETCD_LATEST, expected ?: "nothing");
         return NULL;
 }
@@ -225,7 +225,7 @@ static void compare_setting(Examiner *e, const ViewHost *h, const ViewHost *usua
         if (streq(value, expected) || (is_new_node(h) && a_member_has(e->view, key, value)))
                 return;
 
-        f = finding_add(e, h->address, key, "%s: %s is %s there, but %s on %s", DH_ETCD_CONFIG, SHORT(key),
+        f = finding_add(e, h->address, key, "%s: %s is %s on this member, but %s on %s", DH_ETCD_CONFIG, SHORT(key),
                         SHORT(value ?: "not set"), SHORT(expected ?: "not set"), usual->address);
         finding_command(f, h->address, "systemctl restart dh-etcd # once %s is corrected; one member at a time",
                         DH_ETCD_CONFIG);

@@ -34,7 +34,7 @@ void check_dhetcd_version(Examiner *e, const ViewHost *h) {
         if (streq(version, DHETCD_VERSION))
                 return;
 
-        f = finding_add(e, h->address, NULL, "dhetcd %s there, %s here", version, DHETCD_VERSION);
+        f = finding_add(e, h->address, NULL, "it has dhetcd %s, and this host has %s", version, DHETCD_VERSION);
         finding_command(f, h->address, "dhetcd --version # install the same package on every host");
         finding_message(f, "%s has dhetcd %s, this host has %s. Install the same version on both", h->address, version,
                         DHETCD_VERSION);
@@ -46,14 +46,17 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
         json_t *present;
 
         if (!json_has_string(facts->addresses, h->address)) {
-                finding_add(e, h->address, NULL, "the host that answers there (%s) does not have that address itself",
+                finding_add(e, h->address, NULL,
+                            "the host that answers at this address (%s) does not have the address itself",
                             facts->hostname ?: "unnamed");
                 return;
         }
         json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
                 if (!json_is_true(present)) {
-                        finding_add(e, h->address, NULL,
-                                    "the vendor's %s is not there. Run the installer first (page, step 2)", script);
+                        finding_add(
+                                e, h->address, NULL,
+                                "the vendor's %s does not exist. Run the installer first (step 2 of the vendor's page)",
+                                script);
                         return;
                 }
 
@@ -64,7 +67,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
 }
 
 void check_clock(Examiner *e, const ViewHost *h) {
-        static const char advice[] = "Set it, for example with \"chronyc makestep\"; see \"timedatectl\"";
+        static const char advice[] = "Set the clock, for example with \"chronyc makestep\"; see \"timedatectl\"";
         int64_t seconds = h->clock_skew / (int64_t) USEC_PER_SEC;
 
         if (h->clock_skew > CLOCK_AHEAD_MAX)
@@ -73,8 +76,7 @@ void check_clock(Examiner *e, const ViewHost *h) {
         if (h->clock_skew < -CLOCK_BEHIND_MAX)
                 finding_add(e, h->address, NULL,
                             "its clock is %" PRId64
-                            " s behind this host's: certificates that are made now are not valid "
-                            "there yet. %s",
+                            " s behind this host's, so new certificates would not be valid there yet. %s",
                             -seconds, advice);
 }
 
@@ -86,7 +88,7 @@ void check_root_client(Examiner *e, const ViewHost *h) {
         if (!file || !(h->this_host || (m && !member_never_started(m))))
                 return; /* the vendor does not put it on every host */
 
-        f = finding_add(e, h->address, NULL, "%s/%s is not there", DH_ROOT_CLIENT_DIR, file);
+        f = finding_add(e, h->address, NULL, "%s/%s does not exist", DH_ROOT_CLIENT_DIR, file);
         if (h->facts.package_digest)
                 finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
                                 DH_CONFIG_PACKAGER);
@@ -130,7 +132,7 @@ void check_admin_differs(Examiner *e, const ViewHost *h) {
         if (streq(there->name, here->name)) /* each host may have its own IDs: nothing passes them on */
                 return;
 
-        f = finding_add(e, h->address, NULL, "DH_ADMIN_USER is %s there, but %s on %s", there->name, here->name,
+        f = finding_add(e, h->address, NULL, "DH_ADMIN_USER is %s on that host, but %s on %s", there->name, here->name,
                         reference->address);
         finding_command(f, h->address, "bash -xc 'source %s' # shows where the name comes from", DH_USERS_FILE);
 }
@@ -163,10 +165,10 @@ void check_lock_left(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "job %s of %s has locked this host, %s (%s/lock.json)", id,
-                        coordinator ?: "?", there ? "and has ended there, or never was" : "which does not answer",
+                        coordinator ?: "?", there ? "but has ended there or is unknown there" : "which does not answer",
                         DHETCD_HOST_DIR);
         if (!there) {
-                finding_command(f, NULL, "dhetcd recover --takeover %s # where that host never comes back",
+                finding_command(f, NULL, "dhetcd recover --takeover %s # if that host is permanently lost",
                                 shell_word(id, "JOB"));
                 return;
         }
@@ -207,7 +209,7 @@ void check_job_open(Examiner *e, const ViewHost *h) {
 void add_unchecked(Examiner *e, const char *host, const char *what, const char *why) {
         Finding *f = finding_add(e, host, what, "%s could not be checked: %s", what, why);
 
-        finding_command(f, NULL, "dhetcd doctor # once that cause is gone");
+        finding_command(f, NULL, "dhetcd doctor # once that cause is fixed");
         if (f)
                 finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
 }
@@ -222,5 +224,5 @@ void check_survey_failed(Examiner *e, const ViewHost *h) {
         if (h->survey.error)
                 add_unchecked(e, h->address, "its clients and peers", h->survey.error);
         json_array_foreach (h->survey.failures, i, failure)
-                add_unchecked(e, h->address, "a part of its files and connections", json_string_value(failure) ?: "?");
+                add_unchecked(e, h->address, "some of its files and connections", json_string_value(failure) ?: "?");
 }

@@ -93,7 +93,8 @@ int judge(Work *w, const View *v, Moment moment, char **reterr) {
                         continue;
 
                 message = finding_to_message(f);
-                work_event(w, EVENT_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s", message ?: f->evidence);
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s",
+                           message ?: f->evidence);
         }
 
         if (sets_baseline(moment)) {

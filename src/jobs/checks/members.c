@@ -15,9 +15,10 @@ void check_cluster_silent(Examiner *e) {
         if (e->view->cluster.source == LIST_OF_QUORUM || (own && json_array_size(own->facts.root_client_lacks) > 0))
                 return;
 
-        f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member gives the member list");
+        f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member returns the member list");
         if (view_quorum_is_lost(e->view))
-                finding_command(f, NULL, "dhetcd rescue # shows a plan only; first try to start the silent members");
+                finding_command(f, NULL,
+                                "dhetcd rescue # only shows a plan; first try to start the members that do not answer");
         else
                 finding_command(f, NULL, "dhetcd cluster # shows what each member answers");
 }
@@ -91,7 +92,7 @@ void check_alarm(Examiner *e) {
                 return;
 
         f = finding_add(e, NULL, NULL, "%s", text ?: e->view->cluster.alarms);
-        finding_command(f, NULL, "%s alarm list # in the end: alarm disarm", DH_ETCDCTL);
+        finding_command(f, NULL, "%s alarm list # once the cause is fixed: alarm disarm", DH_ETCDCTL);
         finding_message(f, "%s", text ?: e->view->cluster.alarms);
 }
 
@@ -107,11 +108,10 @@ void check_removal_quorum(Examiner *e) {
                 healthy += member_works(m) && m->lag <= VOTER_LAG_MAX;
         }
         if (healthy < others / 2 + 1)
-                finding_add(
-                        e, NULL, NULL,
-                        "without %s the cluster would have %zu members, of which %zu are healthy and %zu are needed. "
-                        "Bring the others back first; see: dhetcd cluster",
-                        leaving ? member_label(leaving) : "the removed member", others, healthy, others / 2 + 1);
+                finding_add(e, NULL, NULL,
+                            "without %s the cluster would have %zu members, of which %zu are healthy and %zu are "
+                            "needed. Start the others first; see: dhetcd cluster",
+                            leaving ? member_label(leaving) : "the removed member", others, healthy, others / 2 + 1);
 }
 
 /* ---- data ---- */
@@ -204,16 +204,15 @@ void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts
             e->view->cluster.source != LIST_OF_QUORUM)
                 return;
 
-        f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is at work", m->id);
-        finding_command(f, NULL,
-                        "%s member promote %" PRIx64 " # or, where it has not caught up: member remove %" PRIx64,
+        f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is running", m->id);
+        finding_command(f, NULL, "%s member promote %" PRIx64 " # or, if it has not caught up: member remove %" PRIx64,
                         DH_ETCDCTL, m->id, m->id);
 }
 
 /* A learner that the job has added and started has to answer for its clients and peers to be checked. */
 void check_new_learner(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         if (m->learner && !member_works(m))
-                finding_add(e, m->address, NULL, "the learner does not work: %s", m->error ?: "it follows no leader");
+                finding_add(e, m->address, NULL, "the learner does not work: %s", m->error ?: "it has no leader");
 }
 
 static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMember *m) {
@@ -227,7 +226,7 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
         }
 
         finding_message(f,
-                        "member %s is not healthy: %s. See: dhetcd doctor. Where it never comes back: dhetcd remove %s",
+                        "member %s is not healthy: %s. See: dhetcd doctor. If it is permanently lost: dhetcd remove %s",
                         m->address, m->error ?: f->evidence, m->address);
 }
 
@@ -239,11 +238,11 @@ void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *fact
                 return;
 
         if (m->health == MEMBER_OTHER)
-                what = "is answered for by another member";
+                what = "has an address at which a different member answers";
         else if (member_never_started(m))
-                what = "has never started, but votes";
+                what = "is a voter, but has never started";
         else if (!member_answers(m) && is_nowhere(facts))
-                what = "votes, but its host has neither its data nor etcd running";
+                what = "is a voter, but its host has neither its data nor a running etcd";
         else
                 return;
 
@@ -261,7 +260,7 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                 return;
 
         if (state)
-                f = finding_add(e, m->address, NULL, "%s; %s is %s there", m->error ?: "no answer", DH_ETCD_UNIT,
+                f = finding_add(e, m->address, NULL, "%s; %s is %s on that host", m->error ?: "no answer", DH_ETCD_UNIT,
                                 state);
         else
                 f = finding_add(e, m->address, NULL, "%s; the state of %s is unknown", m->error ?: "no answer",
@@ -269,9 +268,9 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         set_unhealthy_message(e, f, m);
 
         if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
-                finding_command(f, m->address, "systemctl start %s # after a boot, if that host is off", DH_ETCD_UNIT);
+                finding_command(f, m->address, "systemctl start %s # if that host is off, boot it first", DH_ETCD_UNIT);
         else if (!facts)
-                finding_command(f, NULL, "dhetcd remove %s # where that host never comes back", m->address);
+                finding_command(f, NULL, "dhetcd remove %s # if that host is permanently lost", m->address);
         else if (!unit_is_running(facts))
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
         else
@@ -286,7 +285,7 @@ void check_voter_behind(Examiner *e, const ViewMember *m, const HostFacts *facts
                 return;
 
         if (m->health == MEMBER_NO_LEADER)
-                f = finding_add(e, m->address, NULL, "it follows no leader");
+                f = finding_add(e, m->address, NULL, "it has no leader");
         else if (member_works(m) && m->lag > VOTER_LAG_MAX)
                 f = finding_add(e, m->address, NULL, "it is %" PRIu64 " entries behind the leader", m->lag);
         else if (m->health == MEMBER_ALARM && !e->view->cluster.alarms)

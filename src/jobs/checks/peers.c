@@ -29,11 +29,10 @@ void check_new_node_paths(Examiner *e, const ViewHost *h) {
                 if (peer->refused && has_not_started(e->view, to) && !to->survey.listened)
                         continue;
 
-                finding_add(
-                        e, to->address, NULL,
-                        "port %u cannot be reached from %s (%s), so etcd could not either. Open it in the firewalls "
-                        "between the two; \"nft list ruleset\" shows a host's own",
-                        port, h->address, peer->error);
+                finding_add(e, to->address, NULL,
+                            "port %u is unreachable from %s (%s), so etcd could not connect either. Open it in the "
+                            "firewalls between the two hosts; \"nft list ruleset\" shows a host's own rules",
+                            port, h->address, peer->error);
         }
 }
 
@@ -48,7 +47,7 @@ void check_peers(Examiner *e, const ViewHost *h) {
                 if (!peer->error || has_not_started(e->view, host_of_peer(e->view, peer, &port)))
                         continue;
 
-                f = finding_add(e, h->address, peer->url, "its member cannot use the peer %s (%s)", peer->url,
+                f = finding_add(e, h->address, peer->url, "its member cannot connect to the peer %s (%s)", peer->url,
                                 peer->error);
                 finding_command(f, h->address,
                                 "journalctl -eu %s # check the firewalls and the MTU between the two, and the peer "

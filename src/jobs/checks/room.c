@@ -51,7 +51,7 @@ void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts)
                         "the file system of %s has %" PRIu64 " MiB free; etcd needs %" PRIu64
                         " MiB for its WAL files and for its database to grow",
                         facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB);
-        finding_command(f, m->address, "df -h %s # make room there%s",
+        finding_command(f, m->address, "df -h %s # free some space%s",
                         shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
                         facts->state_with_data ? "; dhetcd's backups in " DHETCD_STATE_DIR " are on it too" : "");
 }
@@ -68,17 +68,16 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
 
         if (free_bytes < needed)
                 finding_add(e, NULL, NULL,
-                            "this host: %s has %" PRIu64 " MiB free, %" PRIu64
-                            " MiB are needed for etcd's snapshot. Make room on its file system, see \"df -h %s\"",
+                            "this host: %s has %" PRIu64 " MiB free, and the backup needs %" PRIu64
+                            " MiB. Free some space on its file system; see \"df -h %s\"",
                             dir, free_bytes / MIB, needed / MIB, dir);
         else if (with_data && has_data(&h->facts) && free_bytes < db_size + reserve)
-                finding_add(
-                        e, NULL, NULL,
-                        "this host: %s is on the file system of etcd's data, which has %" PRIu64
-                        " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
-                        " MiB that it needs for its WAL files and for its database to grow. Make room, or keep fewer "
-                        "backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list",
-                        dir, free_bytes / MIB, db_size / MIB, reserve / MIB);
+                finding_add(e, NULL, NULL,
+                            "this host: %s is on the file system of etcd's data, which has %" PRIu64
+                            " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
+                            " MiB that it needs for its WAL files and for its database to grow. Free some space, or "
+                            "keep fewer backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list",
+                            dir, free_bytes / MIB, db_size / MIB, reserve / MIB);
 }
 
 /* A new node holds the database twice while it receives it. */
@@ -89,10 +88,11 @@ void check_new_node_room(Examiner *e, const ViewHost *h) {
         uint64_t needed = 2 * view_db_size(e->view) + NEW_NODE_MARGIN;
 
         if (h->role == ROLE_JOINING && free_bytes < needed)
-                finding_add(e, h->address, NULL,
-                            "%" PRIu64 " MiB are free for etcd's data, %" PRIu64
-                            " MiB are needed. Make room on the file system of %s%s%s, see \"df -h\" there",
-                            free_bytes / MIB, needed / MIB, DH_ETCD_DATA_PARENT, place ? "/" : "", place ? id : "");
+                finding_add(
+                        e, h->address, NULL,
+                        "%" PRIu64 " MiB are free for etcd's data, and %" PRIu64
+                        " MiB are needed. Free some space on the file system of %s%s%s; on that host, see \"df -h\"",
+                        free_bytes / MIB, needed / MIB, DH_ETCD_DATA_PARENT, place ? "/" : "", place ? id : "");
 }
 
 void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -106,11 +106,10 @@ void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
                         m->metrics.size / MIB, m->metrics.quota / MIB);
         finding_command(f, NULL, "dhetcd defrag --compact # discards the history; or raise quota-backend-bytes");
         if (f)
-                finding_message(
-                        f,
-                        "%s: %s. Make room with \"dhetcd defrag --compact\", or raise quota-backend-bytes in %s on "
-                        "every member and restart them one at a time",
-                        m->address, f->evidence, DH_ETCD_CONFIG);
+                finding_message(f,
+                                "%s: %s. Shrink it with \"dhetcd defrag --compact\", or raise quota-backend-bytes in "
+                                "%s on every member and restart them one at a time",
+                                m->address, f->evidence, DH_ETCD_CONFIG);
 }
 
 void check_fragmentation(Examiner *e, const ViewMember *m, const HostFacts *facts) {

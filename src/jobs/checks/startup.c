@@ -128,8 +128,8 @@ void check_unit_masked(Examiner *e, const ViewHost *h) {
 
         if (is_node(h) && (strncmp(file, "masked", strlen("masked")) == 0 || streq(h->facts.unit.load_state, "masked")))
                 finding_add(e, h->address, NULL,
-                            "%s is masked there: it cannot be started. There: systemctl unmask%s %s", DH_ETCD_UNIT,
-                            streq(file, "masked-runtime") ? " --runtime" : "", DH_ETCD_UNIT);
+                            "%s is masked and cannot be started. On that host, run: systemctl unmask%s %s",
+                            DH_ETCD_UNIT, streq(file, "masked-runtime") ? " --runtime" : "", DH_ETCD_UNIT);
 }
 
 /* Of an address in network order. */
@@ -175,12 +175,11 @@ void check_proxy(Examiner *e, const ViewHost *h) {
                 if (other == h || !is_node(other) || is_exempt(h->facts.proxy.exempt, other->address))
                         continue;
 
-                finding_add(
-                        e, h->address, NULL,
-                        "HTTPS_PROXY is set there for %s, and NO_PROXY does not name %s: etcd would send to the proxy "
-                        "what is for that member. Add all members' addresses to NO_PROXY where the proxy is set "
-                        "(systemctl show-environment; systemctl cat %s; /etc/systemd/system.conf)",
-                        DH_ETCD_UNIT, other->address, DH_ETCD_UNIT);
+                finding_add(e, h->address, NULL,
+                            "HTTPS_PROXY is set for %s, and NO_PROXY does not name %s, so etcd would connect to that "
+                            "member through the proxy. Add all members' addresses to NO_PROXY where the proxy is set "
+                            "(systemctl show-environment; systemctl cat %s; /etc/systemd/system.conf)",
+                            DH_ETCD_UNIT, other->address, DH_ETCD_UNIT);
                 return;
         }
 }
@@ -201,23 +200,23 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
                 return;
 
         if (unit_is_active(&h->facts))
-                finding_add(e, h->address, NULL, "%s runs there already. Stop it with \"systemctl stop %s\"",
+                finding_add(e, h->address, NULL, "%s is already running. Stop it with \"systemctl stop %s\"",
                             DH_ETCD_UNIT, DH_ETCD_UNIT);
         else if (h->facts.data_directory.refused)
                 finding_add(e, h->address, NULL, "%s", h->facts.data_directory.refused);
         else if (streq(json_get_string(place, "state"), "in-use") && !e->view->job.move_data_aside)
-                finding_add(
-                        e, h->address, NULL,
-                        "the data directory %s/%s is not empty, etcd would not join with it (page, Troubleshooting). "
-                        "Check what is in it, or add the node with --move-data-aside",
-                        DH_ETCD_DATA_PARENT, id);
+                finding_add(e, h->address, NULL,
+                            "the data directory %s/%s is not empty, so etcd would not join (see Troubleshooting on the "
+                            "vendor's page). Check its contents, or add the node with --move-data-aside",
+                            DH_ETCD_DATA_PARENT, id);
 }
 
 void check_port_in_use(Examiner *e, const ViewHost *h) {
         long long port = json_integer_value(json_array_get(h->facts.listening, 0));
 
         if (h->role == ROLE_JOINING && port != 0 && !unit_is_active(&h->facts))
-                finding_add(e, h->address, NULL,
-                            "something listens on port %lld already. Find it with \"ss -lptn 'sport = :%lld'\" there",
-                            port, port);
+                finding_add(
+                        e, h->address, NULL,
+                        "port %lld is already in use. On that host, find the process with \"ss -lptn 'sport = :%lld'\"",
+                        port, port);
 }

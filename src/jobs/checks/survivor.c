@@ -36,8 +36,8 @@ static bool examine_config(Examiner *e, const ViewHost *h) {
         uint16_t port;
 
         if (!facts->has_config) {
-                refuse(finding_add(e, h->address, NULL, "this host is no member: %s",
-                                   facts->config_error ?: DH_ETCD_CONFIG " is not there"),
+                refuse(finding_add(e, h->address, NULL, "this host is not a member: %s",
+                                   facts->config_error ?: DH_ETCD_CONFIG " does not exist"),
                        h, -ENOENT);
                 return false;
         }
@@ -51,15 +51,15 @@ static bool examine_config(Examiner *e, const ViewHost *h) {
         }
         if (address_from_url(facts->config.initial_advertise_peer_urls, address, &port) >= 0 &&
             !json_has_string(facts->addresses, address)) {
-                refuse(finding_add(e, h->address, NULL, "%s is of another host: %s is no address of this one",
+                refuse(finding_add(e, h->address, NULL, "%s belongs to another host: %s is not an address of this one",
                                    DH_ETCD_CONFIG, address),
                        h, -EUCLEAN);
                 return false;
         }
         if (facts->config.force_new_cluster)
                 refuse(finding_add(e, h->address, NULL,
-                                   "%s has force-new-cluster: true already; somebody began a rescue by hand. Remove "
-                                   "that line",
+                                   "%s already has force-new-cluster: true, so somebody has started a rescue by hand. "
+                                   "Remove that line",
                                    DH_ETCD_CONFIG),
                        h, -EUCLEAN);
         return true;
@@ -75,20 +75,20 @@ static void examine_data(Examiner *e, const ViewHost *h) {
                 refuse(finding_add(e, h->address, NULL, "%s", facts->data_directory.refused), h, -EACCES);
         else if (keeps_data && !streq(facts->data_directory.state, "in-use"))
                 refuse(finding_add(e, h->address, NULL,
-                                   "the data directory %s of this member is %s. What is left is a snapshot: dhetcd "
-                                   "rescue --from-snapshot=JOB",
+                                   "the data directory %s of this member is %s. Only a backup can help: dhetcd rescue "
+                                   "--from-snapshot=JOB",
                                    path, facts->data_directory.state ?: "unknown"),
                        h, -ENOENT);
         else if (facts->config.wal_dir)
                 refuse(finding_add(e, h->address, NULL,
-                                   "%s has wal-dir: %s, which could not be put back. Stop %s, move that directory to "
-                                   "%s/member/wal, and remove the line",
+                                   "%s has wal-dir: %s, which a rollback could not restore. Stop %s, move that "
+                                   "directory to %s/member/wal, and remove the line",
                                    DH_ETCD_CONFIG, facts->config.wal_dir, DH_ETCD_UNIT, path),
                        h, -EUCLEAN);
         else if (keeps_data && facts->data_directory.link)
                 refuse(finding_add(e, h->address, NULL,
-                                   "%s/%s is a symbolic link: a rescue could not restore what it leads to. Stop %s, "
-                                   "and move that in place of the link",
+                                   "%s/%s is a symbolic link, whose target a rescue could not restore. Stop %s, and "
+                                   "replace the link with its target",
                                    path, facts->data_directory.link, DH_ETCD_UNIT),
                        h, -EUCLEAN);
 }
@@ -100,12 +100,12 @@ void check_survivor(Examiner *e, const ViewHost *h) {
                 return;
 
         if (!streq(h->facts.unit.load_state, "loaded"))
-                refuse(finding_add(e, h->address, NULL, "this host is no member: there is no %s", DH_ETCD_UNIT), h,
-                       -ENOENT);
+                refuse(finding_add(e, h->address, NULL, "this host is not a member: %s does not exist", DH_ETCD_UNIT),
+                       h, -ENOENT);
         else if (job && e->moment == MOMENT_RESCUE && !streq(job, e->view->job.replaces))
                 refuse(finding_add(e, h->address, NULL,
-                                   "job %s has locked this host. Should it end with the rescue: dhetcd rescue %s", job,
-                                   job),
+                                   "job %s has locked this host. To end that job with the rescue: dhetcd rescue %s",
+                                   job, job),
                        h, -EBUSY);
         else
                 examine_data(e, h);
@@ -120,14 +120,14 @@ void check_survivor_votes(Examiner *e, const ViewHost *h) {
 
         if (own && own->learner)
                 refuse(finding_add(e, h->address, NULL,
-                                   "this member is a learner: it has no vote, and maybe not all data"),
+                                   "this member is a learner: it has no vote, and may not have all the data"),
                        h, -EINVAL);
         else if (!own && e->view->cluster.source != LIST_NONE)
-                refuse(finding_add(e, h->address, NULL, "etcd on this host is no member of the cluster any more"), h,
+                refuse(finding_add(e, h->address, NULL, "etcd on this host is no longer a member of the cluster"), h,
                        -EINVAL);
         else if (!own)
                 refuse(finding_add(e, h->address, NULL,
-                                   "this host is no member: initial-cluster of %s does not list %s", DH_ETCD_CONFIG,
+                                   "this host is not a member: initial-cluster of %s does not list %s", DH_ETCD_CONFIG,
                                    peer_url ?: "it"),
                        h, -EINVAL);
 }
@@ -141,7 +141,7 @@ void check_quorum_is_lost(Examiner *e) {
         refuse(finding_add(e, NULL, NULL,
                            "%s: %zu of %zu members answer. A rescue would only lose data; see: dhetcd cluster",
                            v->cluster.source == LIST_OF_QUORUM ? "the cluster has its quorum"
-                                                               : "the quorum is not lost, it comes back by itself",
+                                                               : "the quorum is not lost, and will return by itself",
                            view_voters_alive(v), view_voters(v)),
                NULL, -EINVAL);
 }
@@ -172,13 +172,13 @@ void check_room_beside_data(Examiner *e, const ViewHost *h) {
                 needed += in_state;
         else if (facts->state_free_bytes > 0 && bytes_of(facts->state_free_bytes) < in_state)
                 refuse(finding_add(e, h->address, NULL,
-                                   "the disk of %s has %" PRIu64 " MiB free, %" PRIu64 " MiB are needed",
+                                   "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed",
                                    DHETCD_STATE_DIR, bytes_of(facts->state_free_bytes) / MIB, in_state / MIB),
                        h, -ENOSPC);
 
         if (free_bytes < needed)
                 refuse(finding_add(e, h->address, NULL,
-                                   "the disk of %s has %" PRIu64 " MiB free, %" PRIu64 " MiB are needed",
+                                   "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed",
                                    facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB),
                        h, -ENOSPC);
 }
@@ -208,12 +208,11 @@ void check_left_out_runs(Examiner *e, const ViewHost *h) {
                 if (current == h || !runs_old_member(&current->facts, h))
                         continue;
 
-                f = finding_add(
-                        e, h->address, NULL,
-                        "its etcd runs with the old cluster's data. The current cluster is the one on %s, which "
-                        "the %s of job %s made without this member",
-                        current->address, shell_word(current->facts.origin.kind, "restore"),
-                        shell_word(current->facts.origin.job, "?"));
+                f = finding_add(e, h->address, NULL,
+                                "its etcd is running with the old cluster's data. The current cluster is the one on "
+                                "%s, which the %s of job %s created without this member",
+                                current->address, shell_word(current->facts.origin.kind, "restore"),
+                                shell_word(current->facts.origin.job, "?"));
                 finding_command(f, h->address, "systemctl disable --now %s", DH_ETCD_UNIT);
                 return;
         }
@@ -227,7 +226,7 @@ void check_backup_age(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL,
-                        "dhetcd-backup.timer is enabled there, but the last good backup is %" PRIu64 " hours old",
+                        "dhetcd-backup.timer is enabled, but the last good backup is %" PRIu64 " hours old",
                         (e->view->now - (uint64_t) newest->facts.backup.usec) / (3600 * USEC_PER_SEC));
         finding_command(f, h->address, "dhetcd backup");
 }

@@ -25,7 +25,8 @@ static bool is_host_of_member(const View *v, const ViewHost *h) {
 static void report_package(Examiner *e, const ViewHost *h, const char *what, const char *address) {
         Finding *f = finding_add(e, h->address, address, "the client folders in %s %s %s", DH_PACKAGE, what, address);
 
-        finding_command(f, h->address, "tar -tzf %s # unpack no clients from it until the installer has made a new one",
+        finding_command(f, h->address,
+                        "tar -tzf %s # do not unpack clients from it until the installer has generated a new one",
                         DH_PACKAGE);
 }
 
@@ -188,7 +189,7 @@ void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
         if (!unresolved)
                 return;
 
-        why = format("the name of its etcd node %s does not resolve there",
+        why = format("the name of its etcd node %s does not resolve on that host",
                      SHORT(json_get_string(unresolved, "host") ?: "?"));
         add_unchecked(e, h->address, CNF_INSTALLED, why ?: "a name does not resolve");
 }

@@ -101,7 +101,7 @@ static void check_untested(Examiner *e, bool minor) {
 
         finding_command(finding_add(e, host, NULL, "etcd %s is newer than %s, the newest that dhetcd is tested with",
                                     newest, NEWEST_TESTED),
-                        NULL, "dhetcd --version # look for a later release, or try this etcd in dhetcd's lab");
+                        NULL, "dhetcd --version # look for a newer release, or try this etcd in dhetcd's lab");
 }
 
 void check_untested_minor_version(Examiner *e) {
@@ -129,5 +129,5 @@ void check_version_hazards(Examiner *e) {
         forecast_hazards(version_of(usual), texts);
         json_array_foreach (texts, i, text)
                 finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL,
-                                "dhetcd cluster # upgrade etcd when that is possible");
+                                "dhetcd cluster # upgrade etcd when possible");
 }

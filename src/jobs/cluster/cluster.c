@@ -60,7 +60,7 @@ int cluster_leader(Work *w, Host **ret, char **reterr) {
                         return r;
                 if (r < 0 || s.leader == 0) {
                         free(last);
-                        last = r < 0 ? TAKE_PTR(why) : format("%s knows no leader", h->client_url);
+                        last = r < 0 ? TAKE_PTR(why) : format("%s has no leader", h->client_url);
                         continue;
                 }
                 if (leader != 0 && s.leader != leader)
@@ -70,10 +70,10 @@ int cluster_leader(Work *w, Host **ret, char **reterr) {
         }
 
         if (leader == 0)
-                return fail(reterr, -EHOSTDOWN, "no member knows a leader: %s", last ?: "none answered");
+                return fail(reterr, -EHOSTDOWN, "no member has a leader: %s", last ?: "none answered");
         *ret = work_find_member(w, leader);
         if (!*ret)
-                return fail(reterr, -EHOSTDOWN, "the leader %" PRIx64 " is not a member of the plan", leader);
+                return fail(reterr, -EHOSTDOWN, "the leader %" PRIx64 " is not one of the job's members", leader);
         return 0;
 }
 
@@ -127,7 +127,7 @@ int cluster_members(Work *w, EtcdMembers **ret, char **reterr) {
                         last = TAKE_PTR(why);
                 }
 
-        return fail(reterr, result, "no member gives the member list: %s", error_text(last, result));
+        return fail(reterr, result, "no member returns the member list: %s", error_text(last, result));
 }
 
 int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, char **reterr) {
@@ -154,7 +154,7 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, c
                         cluster_note_late(w); /* it may have handed it on */
                 if (k < 0)
                         continue;
-                work_progress(w, "%s did it; the leader %s takes a member for lost that is not", h->address,
+                work_progress(w, "%s carried it out; the leader %s wrongly considers a member lost", h->address,
                               leader->address);
                 return k;
         }
@@ -171,7 +171,7 @@ int cluster_wait_late(Work *w, char **reterr) {
         if (w->late_since == 0)
                 return 0;
         if (now < until)
-                work_progress(w, "waiting %u s: what etcd was asked and has not answered may still happen",
+                work_progress(w, "waiting %u s, because an unanswered request to etcd may still take effect",
                               (unsigned) ((until - now) / USEC_PER_SEC) + 1);
         while (now_boot() < until) {
                 int r = work_sleep(w, POLL_INTERVAL);
@@ -190,7 +190,7 @@ static int check_member(const EtcdMembers *m, const Host *h, char **reterr) {
         if (found->learner)
                 return fail(reterr, -EUCLEAN, "%s is a learner in the member list, not a voter", h->address);
         if (strv_length(found->peer_urls) != 1 || !streq(found->peer_urls[0], h->peer_url))
-                return fail(reterr, -EUCLEAN, "%s has another peer URL than %s in the member list", h->address,
+                return fail(reterr, -EUCLEAN, "%s has a peer URL other than %s in the member list", h->address,
                             h->peer_url);
         return 0;
 }
@@ -248,7 +248,7 @@ int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin,
                 return 0;
         }
         if (s.leader != leader->member_id) {
-                (void) fail(reterr, -EHOSTDOWN, "%s follows no leader yet", h->client_url);
+                (void) fail(reterr, -EHOSTDOWN, "%s has no leader yet", h->client_url);
                 return 0;
         }
         if (s.raft_applied_index + margin < leader_status.raft_index) {

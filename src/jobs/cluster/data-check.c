@@ -39,12 +39,11 @@ int data_check(Work *w, char **reterr) {
                 if (r < 0)
                         return r;
                 if (r == 0)
-                        return fail(
-                                reterr, -EUCLEAN,
-                                "%s does not have the data that the cluster had at revision %" PRId64
-                                " before this job. Let clients write nothing; the data is in the backup that \"dhetcd "
-                                "show %s\" names, and in the data directories that the members had",
-                                h->address, revision, w->job);
+                        return fail(reterr, -EUCLEAN,
+                                    "%s does not have the data that the cluster had at revision %" PRId64
+                                    " before this job. Stop all writes by clients. The data is in the backup that "
+                                    "\"dhetcd show %s\" names, and in the members' former data directories",
+                                    h->address, revision, w->job);
         }
         return 0;
 }

@@ -91,8 +91,8 @@ static char *advice_on_lost_quorum(Work *w, const View *v) {
                         return NULL;
         }
         lost = strv_join(silent, ", ");
-        return format("The quorum is lost: %zu of %zu members answer. Bring %s back (boot it; there: systemctl "
-                      "start " DH_ETCD_UNIT "). Where a lost one never comes back, run on %s: dhetcd rescue %s",
+        return format("The quorum is lost: %zu of %zu members answer. Bring %s back (boot the host, then: systemctl "
+                      "start " DH_ETCD_UNIT "). If a member is permanently lost, run on %s: dhetcd rescue %s",
                       view_voters_alive(v), view_voters(v), lost ?: "the others",
                       on ?: "the member with the newest data", w->job);
 }
@@ -109,15 +109,16 @@ static char *advice_on_silent(Work *w, const View *v) {
                 _cleanup_free_ char *without = NULL;
 
                 if (host_is_lost(h) && is_silent(v, h))
-                        return format("%s does not answer. Bring it back, or take it out of the cluster: "
-                                      "etcdctl.sh member remove %" PRIx64,
+                        return format("%s does not answer. Bring it back, or remove it from the cluster: etcdctl.sh "
+                                      "member remove %" PRIx64,
                                       h->address, h->member_id);
                 if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(v, h)))
                         continue;
                 if (!h->this_host)
-                        without = format(". Where it never comes back: dhetcd recover --without=%s %s", h->address,
+                        without = format(". If it is permanently lost: dhetcd recover --without=%s %s", h->address,
                                          w->job);
-                return format("%s does not answer. Bring it back (boot it; there: systemctl start " DH_ETCD_UNIT ")%s",
+                return format("%s does not answer. Bring it back (boot the host, then: systemctl start " DH_ETCD_UNIT
+                              ")%s",
                               h->address, without ?: "");
         }
         return NULL;

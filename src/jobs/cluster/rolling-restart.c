@@ -54,10 +54,10 @@ static int count_voters(Work *w, void *userdata, char **reterr) {
                         silent = h;
         }
         if (silent && restart_stops_writes(v->listed, v->alive) && !restart_stops_writes(v->listed, expected))
-                return fail(
-                        reterr, -EHOSTDOWN,
-                        "%s is not restarted, since the quorum needs it while %s does not answer; see: dhetcd cluster",
-                        v->restarting->address, silent->address);
+                return fail(reterr, -EHOSTDOWN,
+                            "%s is not restarted, because the quorum needs it while %s does not answer; see: dhetcd "
+                            "cluster",
+                            v->restarting->address, silent->address);
         return 0;
 }
 
@@ -119,8 +119,8 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
                 return r;
         if (restart_stops_writes(voters.listed, voters.alive))
                 work_progress_of(w, h, &(Progress){ .phase = "outage" },
-                                 "the cluster takes no writes while %s restarts: its quorum is %zu of %zu, and leaves "
-                                 "no living voter to spare",
+                                 "the cluster takes no writes while %s restarts: the quorum is %zu of %zu, and needs "
+                                 "every running voter",
                                  h->address, voters.listed / 2 + 1, voters.listed);
 
         begun = now_boot();
@@ -234,7 +234,7 @@ int cluster_restart_together(Work *w, char **reterr) {
         }
 
         work_progress_of(w, NULL, &(Progress){ .phase = "outage" },
-                         "the cluster serves nobody while all members restart");
+                         "the cluster is unavailable while all members restart");
         etcd_client_disconnect(w->etcd);
         r = on_hosts(w, is_member, restart_unit, reterr);
         if (r < 0)

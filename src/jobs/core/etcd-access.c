@@ -93,8 +93,8 @@ int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
         }
         if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
                 return fail(reterr, -ENOENT,
-                            "this host has no etcd root client: %s is not there. Start the job on a host that has it, "
-                            "usually a node with an etcd member",
+                            "this host has no etcd root client: %s does not exist. Start the job on a host that has "
+                            "it, usually a node with an etcd member",
                             DH_ROOT_CLIENT_DIR);
 
         free(w->access.cluster_id);

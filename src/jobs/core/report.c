@@ -52,7 +52,7 @@ void work_event(Work *w, EventKind kind, int priority, const Host *h, const char
         va_end(ap);
         if (!w->reporter.warnings)
                 log_event(kind, priority, &context, "%s", text ?: fmt);
-        else if (kind == EVENT_WARNING) { /* a probe writes nothing to the journal */
+        else if (event_is_warning(kind)) { /* a probe writes nothing to the journal */
                 pthread_mutex_lock(&lock);
                 (void) json_array_append_new(w->reporter.warnings, json_string(text ?: fmt));
                 pthread_mutex_unlock(&lock);

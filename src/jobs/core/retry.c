@@ -32,7 +32,7 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, cha
                 if (deadline == 0) {
                         deadline = now_boot() + retry->timeout;
                         if (retry->announce)
-                                work_progress(w, "trying again for %" PRIu64 " s: %s", retry->timeout / USEC_PER_SEC,
+                                work_progress(w, "retrying for %" PRIu64 " s: %s", retry->timeout / USEC_PER_SEC,
                                               error_text(why, r));
                 }
 

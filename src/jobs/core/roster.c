@@ -137,7 +137,7 @@ int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reter
                 if (s && address_check(s) >= 0 && address_is_local(s) > 0)
                         return work_add_host(w, s, NULL, 0, NULL, NULL, 0, ret);
         }
-        return fail(reterr, -EADDRNOTAVAIL, "this host has no address that others could reach");
+        return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
 }
 
 Host *work_node(const Work *w) {
@@ -202,7 +202,7 @@ int work_set_coordinator(Work *w, char **reterr) {
         Host *own = work_this_host(w);
 
         if (!own)
-                return fail(reterr, -ENODEV, "this host is not one of the job's");
+                return fail(reterr, -ENODEV, "this host is not one of the job's hosts");
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_client_set_coordinator(h->client, own->address) < 0)
                         return -ENOMEM;

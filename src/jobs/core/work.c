@@ -12,7 +12,7 @@
 int job_record_read(const char *path, json_t **ret, char **reterr) {
         int r = json_file_read(path, ret, reterr);
 
-        return r == -ENOENT ? fail(reterr, r, "%s is not there", path) : r;
+        return r == -ENOENT ? fail(reterr, r, "%s does not exist", path) : r;
 }
 
 static int load_config(Work *w, char **reterr) {
@@ -23,7 +23,7 @@ static int load_config(Work *w, char **reterr) {
         if (r < 0)
                 return r;
         STRV_FOREACH (text, warnings)
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "%s", *text);
+                work_event(w, EVENT_SETTING_IGNORED, LOG_WARNING, NULL, "%s", *text);
         return 0;
 }
 
@@ -53,7 +53,7 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
         if (!w)
                 return -ENOMEM;
         if (!job_id_is_valid(job))
-                return fail(reterr, -EINVAL, "'%s' is not the ID of a job", job);
+                return fail(reterr, -EINVAL, "'%s' is not a valid job ID", job);
 
         w->cancel_fd = w->installer_cancel_fd = cancel_fd;
         w->job = strdup(job);
@@ -68,7 +68,7 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
 
         kind = job_kind_from_string(json_get_string(record, "kind"));
         if (kind < 0)
-                return fail(reterr, -EBADMSG, "%s: the job's kind is not known to this version", path);
+                return fail(reterr, -EBADMSG, "%s: the job's kind is unknown to this version of dhetcd", path);
 
         r = load_request(w, kind, record, path, reterr);
         if (r < 0)
@@ -87,7 +87,7 @@ int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work *
         if (!w)
                 return -ENOMEM;
         if (kind < 0)
-                return fail(reterr, -EINVAL, "there is no such kind of job");
+                return fail(reterr, -EINVAL, "unknown kind of job");
 
         w->cancel_fd = w->installer_cancel_fd = cancel_fd;
         w->reporter.warnings = json_array();

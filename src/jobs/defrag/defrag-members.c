@@ -85,7 +85,7 @@ static int defrag_apply(void *world, char **reterr) {
                 return r;
 
         return note_summary(w, reterr,
-                            "defragmented %u of %zu members; the largest database had %.1f MiB, and has %.1f MiB now",
+                            "defragmented %u of %zu members; the largest database went from %.1f MiB to %.1f MiB",
                             count_chosen(w), work_members(w), (double) w->db_size / MIB, (double) largest / MIB);
 }
 
@@ -102,15 +102,15 @@ static void defrag_foresee(void *world, StepForecast *f) {
         f->seconds = count_chosen(w) * copying;
         if (restart_stops_writes(work_members(w), work_members(w)))
                 f->outage_seconds = count_chosen(w) * (copying + RESTART_SECONDS);
-        f->why = "each is stopped while a copy of its database is defragmented; the leader comes last, and hands over "
-                 "first";
+        f->why = "each member is stopped while a copy of its database is defragmented; the leader comes last, after it "
+                 "has transferred the leadership";
 }
 
 const Step step_defrag = {
         .name = "defrag",
         .title = "Defragmenting one member at a time",
         .asks = CHANGES_MEMBERS,
-        .undoes = "every member runs again, with its old database or with the defragmented one",
+        .undoes = "every member is started again, with its old database or the defragmented one",
         .foresee = defrag_foresee,
         .point_of_no_return = true,
         .apply = defrag_apply,

@@ -47,7 +47,8 @@ static int leave_out_dead(Work *w, const View *v, char **reterr) {
                                     "member %s does not keep up with the leader; see: dhetcd doctor", h->address);
                 if (h->this_host)
                         return fail(reterr, -EHOSTDOWN,
-                                    "this host's member does not answer: %s. Start it, or run this on another member",
+                                    "this host's member does not answer: %s. Start it, or run the command on another "
+                                    "member",
                                     m->error);
                 host_set_lost(h, true);
                 h->spared = true;
@@ -77,7 +78,7 @@ static int check_room(const Host *h, const ViewMember *m, char **reterr) {
 
         return fail(reterr, -ENOSPC,
                     "%s: %" PRId64 " MiB are free beside etcd's data, and %" PRIu64
-                    " MiB are needed to defragment a copy of the database. Make room there; see: df -h %s",
+                    " MiB are needed to defragment a copy of the database. Free some space on that host; see: df -h %s",
                     h->address, free_bytes / (int64_t) MIB, needed / MIB,
                     h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT);
 }
@@ -86,7 +87,7 @@ static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
         uint64_t quota = defrag_quota(m, &h->facts);
 
         if (!w->request->compact && !fits_quota(m->status.db_size_in_use, quota))
-                work_event(w, EVENT_WARNING, LOG_WARNING, h,
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64
                            " MiB. That shrinks only if the history is discarded: dhetcd defrag --compact",
                            h->address, m->status.db_size_in_use / MIB, quota / MIB);
@@ -129,7 +130,7 @@ static int check_quorum(Work *w, char **reterr) {
 
         return fail(reterr, -EHOSTDOWN,
                     "member %s does not answer, so the quorum needs all of the other %zu, and none can be stopped. "
-                    "Bring it back, or take it out of the cluster: dhetcd remove %s",
+                    "Bring it back, or remove it from the cluster: dhetcd remove %s",
                     dead->address, alive, dead->address);
 }
 
@@ -179,7 +180,7 @@ static int defrag_probe_apply(void *world, char **reterr) {
         if (chosen == 0 && !v.cluster.alarms) {
                 w->needless = LITTLE_GAIN;
                 return note_summary(w, reterr,
-                                    "nothing was changed, since " LITTLE_GAIN
+                                    "nothing was changed, because " LITTLE_GAIN
                                     ". To discard the history first: dhetcd defrag --compact");
         }
 
@@ -200,7 +201,7 @@ static int defrag_probe_apply(void *world, char **reterr) {
 
 const Step step_defrag_probe = {
         .name = "defrag-probe",
-        .title = "Checking the quorum, the room, and what each member would gain",
+        .title = "Checking the quorum, the disk space, and what each member would gain",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .refuses = true,
         .apply = defrag_probe_apply,

@@ -41,8 +41,8 @@ static int find_cause(const Work *w, const View *v, json_t **ret) {
                 if (!h)
                         continue;
                 if (!member_works(m) && has_alarm(v, m->id)) {
-                        *ret = json_sprintf("%s has raised it, and does not answer. Bring it back, or take it out of "
-                                            "the cluster with \"dhetcd remove %s\"; then run: dhetcd defrag",
+                        *ret = json_sprintf("%s raised the alarm, and does not answer. Bring it back, or remove it "
+                                            "from the cluster with \"dhetcd remove %s\"; then run: dhetcd defrag",
                                             h->address, h->address);
                         return 1;
                 }
@@ -88,7 +88,7 @@ static int disarm_apply(void *world, char **reterr) {
                 return r;
         FOREACH_VIEW_MEMBER (m, &v)
                 if (m->health == MEMBER_ALARM && !v.cluster.alarms)
-                        return fail(reterr, -EAGAIN, "%s reports an alarm, and etcd does not list it", member_label(m));
+                        return fail(reterr, -EAGAIN, "%s reports an alarm that etcd does not list", member_label(m));
         if (!v.cluster.alarms || !strstr(v.cluster.alarms, NOSPACE_AT))
                 return cluster_forget_probe(w, reterr); /* of a worker that died in this step */
 
@@ -118,7 +118,7 @@ char *disarm_missing(Work *w) {
 }
 
 static void disarm_foresee(void *world, StepForecast *f) {
-        f->why = "only where there is such an alarm, and no database is at its quota any more";
+        f->why = "only if this alarm is raised, and no database is still at its quota";
 }
 
 const Step step_disarm = {

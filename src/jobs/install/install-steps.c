@@ -172,19 +172,21 @@ static int explain_setup_check(Work *w, char **reterr) {
         if (!hosts || !command)
                 return -ENOMEM;
         if (s.missing)
-                return fail(reterr, -EREMOTEIO,
-                            "it failed in " INSTALLER_EXPECTED ", as cluster.cnf lacks the members %s. Add them to it, "
-                            "then run it again: %s",
-                            hosts, command);
+                return fail(
+                        reterr, -EREMOTEIO,
+                        "it failed in " INSTALLER_EXPECTED
+                        ", because cluster.cnf lacks the members %s. Add them to it, then run the installer again: %s",
+                        hosts, command);
         if (s.removed)
                 return fail(reterr, -EREMOTEIO,
-                            "it failed in " INSTALLER_EXPECTED ", as cluster.cnf still has the removed members %s. "
-                            "Remove them from it, then run it again: %s",
+                            "it failed in " INSTALLER_EXPECTED
+                            ", because cluster.cnf still has the removed members %s. Remove them from it, then run the "
+                            "installer again: %s",
                             hosts, command);
         return fail(reterr, -EREMOTEIO,
                     "it failed in " INSTALLER_EXPECTED
-                    ", as these etcd nodes of cluster.cnf are no members: %s. If they "
-                    "have left the cluster, run \"%s\". If they are new, add them, then run it again: dhetcd add %s",
+                    ", because these etcd nodes of cluster.cnf are not members: %s. If they have left the cluster, run "
+                    "\"%s\". If they are new, add them, then run the installer again: dhetcd add %s",
                     hosts, command, hosts);
 }
 
@@ -207,7 +209,7 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
         installer_done(i);
         r = installer_find(w->request->install.dir, i, reterr);
         if (r >= 0 && path_exists(i->script) <= 0)
-                return fail(reterr, -ENOENT, "the jar did not make %s", i->script);
+                return fail(reterr, -ENOENT, "the jar did not generate %s", i->script);
         return r;
 }
 
@@ -232,10 +234,10 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                 if (!expects)
                         return explain_setup_check(w, reterr);
                 work_progress(w, "it failed in " INSTALLER_EXPECTED
-                                 ", as the vendor's page expects while the new nodes are no members");
+                                 ", as the vendor's page expects while the new nodes are not yet members");
                 return 0;
         default:
-                return fail(reterr, -EREMOTEIO, "%s. What it reported: journalctl -p warning DHETCD_JOB=%s",
+                return fail(reterr, -EREMOTEIO, "%s. Its errors: journalctl -p warning DHETCD_JOB=%s",
                             why ?: INSTALLER_SCRIPT " ended with exit status 0, but reported errors", w->job);
         }
 }
@@ -364,8 +366,8 @@ const Step step_install = {
 
 static int left(const Work *w, int error, char **reterr) {
         return fail(reterr, error,
-                    "the nodes are members, but the installer was not run to its end, as the job was interrupted. Run "
-                    "it: dhetcd install --installer-dir='%s'",
+                    "the nodes are members, but the installer did not finish, because the job was interrupted. Run it: "
+                    "dhetcd install --installer-dir='%s'",
                     w->request->install.dir);
 }
 
@@ -384,7 +386,7 @@ static int install_again_check(void *world, char **reterr) {
         const Work *w = world;
 
         if (txn_recall(w->transaction, INSTALLER_COMPLETE))
-                return skip_step(reterr, "it has run to its end");
+                return skip_step(reterr, "it has finished");
         return w->installer_cancel_fd >= 0 && !program_is_canceled(w) ? 1 : left(w, -ECANCELED, reterr);
 }
 
@@ -402,7 +404,7 @@ static int install_again_apply(void *world, char **reterr) {
 
 const Step step_install_again = {
         .name = "install-again",
-        .title = "Running the Deephaven installer to its end",
+        .title = "Running the Deephaven installer to completion",
         .check = install_again_check,
         .apply = install_again_apply,
         .abandon = abandon,

@@ -93,8 +93,8 @@ static void leave_surplus(Site *s, char *const *surplus, const char *condition) 
 
         if (surplus && hosts)
                 leave(s, "cnf-remove",
-                      format("Remove %s from the etcd nodes of cluster.cnf%s%s; with --all-roles for a host that is "
-                             "gone for good",
+                      format("Remove %s from the etcd nodes of cluster.cnf%s%s; use --all-roles for a host that is "
+                             "permanently gone",
                              hosts, where(s), condition),
                       cnf_command("remove", s->dir, surplus));
 }

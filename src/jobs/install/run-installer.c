@@ -234,11 +234,11 @@ static int explain_installer_failure(const Run *r, const Program *p, const UnitS
         bool by_signal = streq(state->result, "signal") || streq(state->result, "core-dump");
 
         if (r->canceled)
-                return fail(reterr, -ECANCELED, "\"%s\" was canceled; what it had done so far stays", p->argv[0]);
+                return fail(reterr, -ECANCELED, "\"%s\" was canceled; its changes so far are kept", p->argv[0]);
         if (why && unit_failed_in_setup(state))
                 return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why);
         if (streq(state->result, "timeout"))
-                return fail(reterr, -ETIME, "\"%s\" had not ended after %llu s, and was ended", p->argv[0],
+                return fail(reterr, -ETIME, "\"%s\" timed out after %llu s, and was stopped", p->argv[0],
                             (unsigned long long) (r->timeout / USEC_PER_SEC));
         return fail(reterr, -EREMOTEIO, "\"%s\" failed (%s %d)", p->argv[0], by_signal ? "signal" : "exit status",
                     state->exec_main_status);

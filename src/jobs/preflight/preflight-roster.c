@@ -26,9 +26,8 @@ static int check_member_entry(const Work *w, const EtcdMember *m, char ret_addre
 
         if (m->learner)
                 return fail(reterr, -EBUSY,
-                            "member %" PRIx64
-                            " is a learner already; etcd takes one at a time. Promote or remove it first: "
-                            "\"etcdctl.sh member remove %" PRIx64 "\"",
+                            "member %" PRIx64 " is already a learner, and etcd allows only one at a time. Promote or "
+                            "remove it first: \"etcdctl.sh member remove %" PRIx64 "\"",
                             m->id, m->id);
         if (*m->name == '\0')
                 return fail(reterr, -EHOSTDOWN,
@@ -37,7 +36,7 @@ static int check_member_entry(const Work *w, const EtcdMember *m, char ret_addre
                             m->id, m->id);
         if (number_of(m->name) == 0)
                 return fail(reterr, -EUCLEAN,
-                            "member '%s' has no node number in its name, as config_generator.sh gives one (etcd-1)",
+                            "member '%s' has no node number in its name; config_generator.sh uses names such as etcd-1",
                             m->name);
         if (strv_length(m->peer_urls) != 1 || strv_length(m->client_urls) < 1 ||
             address_from_url(m->peer_urls[0], ret_address, &port) < 0)
@@ -49,7 +48,7 @@ static int check_member_entry(const Work *w, const EtcdMember *m, char ret_addre
                         "its config.yaml",
                         m->name, m->id, DH_ETCD_PEER_PORT);
         if (strv_contains(w->request->nodes, ret_address))
-                return fail(reterr, -EEXIST, "%s is a member of the cluster already ('%s'); name the others alone",
+                return fail(reterr, -EEXIST, "%s is already a member of the cluster ('%s'); name only the other nodes",
                             ret_address, m->name);
         return 0;
 }
@@ -144,8 +143,8 @@ static int query_awaited(Work *w, void *userdata, char **reterr) {
                 return r;
         if (!member_works(m))
                 return fail(reterr, -EHOSTDOWN,
-                            "'%s' is a member of the cluster already, but is not healthy (%s); see: dhetcd doctor",
-                            m->name, m->error ?: "it knows no leader");
+                            "'%s' is already a member of the cluster, but is not healthy (%s); see: dhetcd doctor",
+                            m->name, m->error ?: "it has no leader");
         return 0;
 }
 
@@ -219,7 +218,7 @@ static int plan_without_old(Work *w, View *v, char **reterr) {
         if (r < 0)
                 return r;
         if (!w->present)
-                return fail(reterr, -ENOENT, "%s is no member of the cluster; to add %s: dhetcd add %s",
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster; to add %s: dhetcd add %s",
                             w->request->old, w->request->nodes[0], w->request->nodes[0]);
         return 0;
 }
@@ -253,7 +252,7 @@ static int plan_old(Work *w, View *v, char **reterr) {
 
         work_old_member(w)->role = ROLE_LEFT;
         work_old_member(w)->reach = REACH_LOST;
-        work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "%s is dead, and leaves the cluster before %s is added",
+        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s is dead, and leaves the cluster before %s is added",
                    w->request->old, w->request->nodes[0]);
         return 0;
 }

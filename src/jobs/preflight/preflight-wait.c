@@ -39,8 +39,8 @@ int preflight_check_lock(const char *host, const char *job, const char *coordina
                         "%s is still locked by job %s of this host, which has ended. Unlock it: dhetcd doctor --fix",
                         host, job);
         return fail(reterr, -EBUSY,
-                    "%s is locked by job %s of this host, which is stuck; end it first: dhetcd recover %s", host, job,
-                    job);
+                    "%s is locked by job %s of this host, which is stuck; recover it first: dhetcd recover %s", host,
+                    job, job);
 }
 
 static int locked_by_other(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
@@ -53,7 +53,8 @@ static int locked_by_other(const Work *w, const char *host, const HostFacts *fac
                            : 0; /* a job may run during a probe */
         if (r < 0)
                 return r;
-        *ret_by = format("%s is locked by job %s of %s; see there: dhetcd show %s", host, job, coordinator ?: "?", job);
+        *ret_by = format("%s is locked by job %s of %s; on that host, see: dhetcd show %s", host, job,
+                         coordinator ?: "?", job);
         return *ret_by ? 1 : -ENOMEM;
 }
 

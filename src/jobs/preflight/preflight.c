@@ -22,13 +22,12 @@ static int check_parity(Work *w, char **reterr) {
         if (w->request->require_odd)
                 return fail(
                         reterr, -EINVAL,
-                        "the job would leave %zu members, and require-odd is set. Add one node more, or one less, in "
-                        "one job",
+                        "the job would leave %zu members, and require-odd is set. Add one node more or one node fewer",
                         final);
         work_event(
-                w, EVENT_WARNING, LOG_WARNING, NULL,
+                w, EVENT_EVEN_MEMBERS, LOG_WARNING, NULL,
                 "The job leaves %zu members, an even number: the cluster tolerates no more failures than with %zu%s.",
-                final, final - 1, final == 2 ? ", and stops when either of the two does" : "");
+                final, final - 1, final == 2 ? ", and stops if either of the two fails" : "");
         return 0;
 }
 
@@ -72,8 +71,8 @@ static int find_cluster_id(Work *w, const HostFacts *own, char **reterr) {
                 id = facts.cluster_id;
         }
         if (!id)
-                return fail(reterr, -ENOENT, "%s: the link %s, which names the cluster, is not there", member->address,
-                            DH_ETCD_LATEST);
+                return fail(reterr, -ENOENT, "%s: the link %s, which names the cluster, does not exist",
+                            member->address, DH_ETCD_LATEST);
 
         w->roster.cluster_id = strdup(id);
         return w->roster.cluster_id ? 0 : -ENOMEM;
@@ -205,7 +204,7 @@ static int preflight_apply(void *world, char **reterr) {
 
 static void preflight_foresee(void *world, StepForecast *f) {
         f->seconds = 2;
-        f->why = "nothing is changed before all of it holds";
+        f->why = "nothing is changed unless all checks pass";
 }
 
 const Step step_preflight = {

@@ -49,9 +49,9 @@ int left_out_record(Work *w, char **reterr) {
 void left_out_report(Work *w) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->role == ROLE_LEFT)
-                        work_event(w, EVENT_RESCUE_NEXT, LOG_WARNING, NULL,
-                                   "%s must not come back with its old data. This host watches for it, and then stops "
-                                   "its etcd and moves its data aside. To make it a member again: dhetcd add "
-                                   "--move-data-aside %s",
-                                   h->address, h->address);
+                        work_event(
+                                w, EVENT_RESCUE_NEXT, LOG_WARNING, NULL,
+                                "%s must not rejoin with its old data. When it returns, this host stops its etcd and "
+                                "moves its data aside. To make it a member again: dhetcd add --move-data-aside %s",
+                                h->address, h->address);
 }

@@ -48,10 +48,10 @@ int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
         if (r < 0)
                 return r;
         h->reach = REACH_LOST;
-        work_event(
-                w, EVENT_WARNING, LOG_WARNING, h,
-                "%s does not answer%s%s. The job goes on without it; should it return, it is brought to the same end",
-                h->address, why ? ": " : "", why ?: "");
+        work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
+                   "%s does not answer%s%s. The job continues without it. If the host returns, it is updated to the "
+                   "job's outcome",
+                   h->address, why ? ": " : "", why ?: "");
         return 0;
 }
 
@@ -84,7 +84,7 @@ int lost_host_recall(Work *w, const char *address, char **reterr) {
                                  w->job);
         }
         if (r >= 0 && address && !found)
-                r = fail(reterr, -EINVAL, "%s is no other host of job %s; see: dhetcd show %s", address, w->job,
+                r = fail(reterr, -EINVAL, "%s is not a remote host of job %s; see: dhetcd show %s", address, w->job,
                          w->job);
         return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
 }
@@ -103,8 +103,8 @@ bool lost_host_give_up(void *world) {
 char *lost_host_missing(Work *w) {
         FOREACH_HOST (h, w, HOSTS_NEW)
                 if (host_is_lost(h))
-                        return format("%s has become a voting member, and does not answer since. Bring it back, or "
-                                      "take it out of the cluster: dhetcd remove %s",
+                        return format("%s became a voting member, and then stopped answering. Bring it back, or remove "
+                                      "it from the cluster: dhetcd remove %s",
                                       h->address, h->address);
         return NULL;
 }

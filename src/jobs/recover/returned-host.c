@@ -38,9 +38,8 @@ static void report_return(Work *w, const Host *h, Converged what, TxnState state
 
         if (what == CONVERGED_NOTHING)
                 return;
-        work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h,
-                   "%s is back, and was brought to the end that job %s had elsewhere: %s", h->address, w->job,
-                   txn_state_to_string(state));
+        work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is back, and was updated to the outcome of job %s: %s",
+                   h->address, w->job, txn_state_to_string(state));
         if (what != CONVERGED_STOPPED || !job_traits(w->request->kind)->leaves_out)
                 return;
 
@@ -61,7 +60,7 @@ static bool bring_to_end(Work *w, Host *h, JobEnd end, TxnState state) {
         host_client_disconnect(h->client);
         if (r < 0) {
                 if (!host_is_unreachable(r) && r != -EBUSY)
-                        work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s", error_text(why, r));
+                        work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "%s", error_text(why, r));
                 return false;
         }
 

@@ -21,8 +21,8 @@ static int check_host_revertible(Work *w, const Host *h, bool force, char **rete
                 return r;
         list = strv_join(differences, "; ");
         return fail(reterr, -EUCLEAN,
-                    "%s was changed since the node was added: %s. Roll back later jobs first; or run \"dhetcd rollback "
-                    "--force %s\", which leaves files that were changed as they are",
+                    "%s was changed after the node was added: %s. Roll back later jobs first, or run \"dhetcd rollback "
+                    "--force %s\", which leaves the changed files as they are",
                     h->address, list ?: "", w->job);
 }
 
@@ -43,7 +43,7 @@ static int check_revertible(Work *w, bool force, char **reterr) {
         if (r >= 0)
                 r = cluster_members(w, &members, reterr);
         if (r >= 0 && cluster_check_members(w, members, /* with_new= */ true, &why) < 0)
-                r = fail(reterr, -EUCLEAN, "%s. Jobs that came later have to be rolled back first; see: dhetcd list",
+                r = fail(reterr, -EUCLEAN, "%s. Later jobs have to be rolled back first; see: dhetcd list",
                          error_text(why, -EUCLEAN));
         FOREACH_HOST (h, w, HOSTS_VOTERS)
                 if (r >= 0)
@@ -86,8 +86,8 @@ int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, cha
 }
 
 int work_recover_revert_check(Work *w, const TxnLimits *limits, char **reterr) {
-        int r = work_end_revert_check(w, limits, "the worker ended while it checked whether the job can be rolled back",
-                                      reterr);
+        int r = work_end_revert_check(
+                w, limits, "the worker exited while it was checking whether the job can be rolled back", reterr);
 
         return r != 0 ? r : TXN_SUCCEEDED;
 }

@@ -72,7 +72,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
         }
         if (!t->by && silent && !known)
                 return fail(reterr, -EAGAIN,
-                            "no other host of the job answers, so it is not known whether one took the job over: %s",
+                            "no other host of the job answers, so it is unknown whether one has taken the job over: %s",
                             silent);
         return 0;
 }
@@ -127,8 +127,8 @@ static int end_here(Work *w, const Takeover *t, char **reterr) {
                 return r;
 
         work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
-                   "Host %s took job %s over and ended it as %s; this host's own files are on the same side now.",
-                   t->by, w->job, t->outcome);
+                   "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", t->by,
+                   w->job, t->outcome);
         r = txn_remember(w->transaction, JOB_TAKEOVER_NOTE, json_pack("{ss ss}", "by", t->by, "outcome", t->outcome),
                          reterr);
         if (r < 0)
@@ -146,10 +146,12 @@ static int follow_once(Work *w, char **reterr) {
         if (r < 0 || !t.by)
                 return r;
         if (!t.outcome)
-                return fail(reterr, -EAGAIN, "%s took the job over and has not ended it; see there: dhetcd show %s",
-                            t.by, w->job);
+                return fail(reterr, -EAGAIN,
+                            "%s took the job over and has not ended it; on that host, see: dhetcd show %s", t.by,
+                            w->job);
         if (!streq(t.outcome, "succeeded") && !streq(t.outcome, "rolled-back"))
-                return fail(reterr, -EBADMSG, "%s ended the job, but how is not known; see there: dhetcd show %s", t.by,
+                return fail(reterr, -EBADMSG,
+                            "%s ended the job, but its outcome is unknown; on that host, see: dhetcd show %s", t.by,
                             w->job);
         return end_here(w, &t, reterr);
 }

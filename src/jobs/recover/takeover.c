@@ -24,16 +24,16 @@ static int check_unreachable(Work *w, Host *former, char **reterr) {
 
         r = host_recall(former->client, w->job, CALL_TIMEOUT, &records, &why);
         if (r >= 0 && json_is_true(json_object_get(records, "job")))
-                return fail(reterr, -EPERM, "%s answers and knows the job; run there: dhetcd recover %s",
+                return fail(reterr, -EPERM, "%s answers and knows the job; on that host, run: dhetcd recover %s",
                             former->address, w->job);
         if (r < 0 && r != -EHOSTUNREACH && r != -ETIMEDOUT)
-                return fail(reterr, -EPERM, "%s answers, though not as it should (%s); run there: dhetcd recover %s",
+                return fail(reterr, -EPERM, "%s answers, but with an error (%s); on that host, run: dhetcd recover %s",
                             former->address, error_text(why, r), w->job);
         if (r < 0 && former->client_url && etcd_status(w->etcd, former->client_url, ETCD_TIMEOUT, &status, NULL) >= 0 &&
             (former->member_id == 0 || status.member_id == former->member_id))
                 return fail(reterr, -EPERM,
-                            "%s is alive, its etcd answers, only dhetcd there cannot be reached (%s); fix that, or "
-                            "run there: dhetcd recover %s",
+                            "%s is up and its etcd answers, but its dhetcdd is unreachable (%s); fix that, or run on "
+                            "that host: dhetcd recover %s",
                             former->address, error_text(why, r), w->job);
         return 0;
 }
@@ -66,12 +66,12 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
                 int r = host_take_lock(h->client, w->job, lost, own, CALL_TIMEOUT, &answer, reterr);
 
                 if (r == -ESTALE && !any)
-                        return fail_prefix(reterr, -EPERM, "another host has taken it over before");
+                        return fail_prefix(reterr, -EPERM, "another host has already taken it over");
                 if (r < 0)
                         return r;
                 host_set_lost(h, !json_is_true(json_object_get(answer, "known")));
                 if (host_is_lost(h))
-                        work_progress(w, "%s knows nothing of this job: nothing was changed there", h->address);
+                        work_progress(w, "%s has no record of this job, so nothing was changed there", h->address);
                 h->hold = json_is_true(json_object_get(answer, "locked")) ? HOLD_LOCKED : HOLD_NONE;
                 ret->back = ret->back || streq(json_get_string(answer, "outcome"), "rolled-back");
                 ret->succeeded = ret->succeeded || streq(json_get_string(answer, "outcome"), "succeeded");
@@ -104,7 +104,7 @@ static int check_decision_is_known(const Work *w, const Taken *taken, size_t unr
                 return 0;
 
         return fail(reterr, -EHOSTUNREACH,
-                    "the members that do not answer are a majority, and may run on the restored data. Bring one of "
+                    "a majority of the members do not answer, and may be running on the restored data. Bring one of "
                     "them back, or end this job with another restore");
 }
 
@@ -162,8 +162,9 @@ static int take_over_once(Work *w, char **reterr) {
 /* The daemon adds the command that goes on from here. */
 static int stuck(Work *w, int error, const char *why, char **reterr) {
         _cleanup_free_ char *advice = quorum_advice(w),
-                            *text = format("%s%s%s%s", error != -EPERM ? "not every host of the job can be had: " : "",
-                                           why, advice ? ". " : "", advice ?: "");
+                            *text = format("%s%s%s%s",
+                                           error != -EPERM ? "not all hosts of the job are reachable: " : "", why,
+                                           advice ? ". " : "", advice ?: "");
 
         return text ? txn_end(w->transaction, TXN_STUCK, text, reterr) : -ENOMEM;
 }
@@ -184,7 +185,7 @@ static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
                         return txn_end(w->transaction, TXN_REFUSED, error_text(why, r), reterr);
                 if (r == -ENOMEM || now_boot() >= deadline)
                         return stuck(w, r, error_text(why, r), reterr);
-                work_progress(w, "tried again: %s", error_text(why, r));
+                work_progress(w, "retried: %s", error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
                 if (r < 0)
                         return r;
@@ -210,7 +211,7 @@ int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) {
         if (!w->taken_over_from)
                 return -ENOMEM;
         if (!former_host(w))
-                return fail(reterr, -EBADMSG, "%s is no host of job %s", from, w->job);
+                return fail(reterr, -EBADMSG, "%s is not a host of job %s", from, w->job);
         return txn_recall(w->transaction, "fenced") ? 0 : take_over(w, limits, reterr);
 }
 

@@ -35,8 +35,8 @@ static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, char 
         return !insist ? 0
                        : fail(reterr, -EPERM,
                               "%s is in the member list as %" PRIx64
-                              ", and not by this job; nothing is done to it. Remove it with "
-                              "\"etcdctl.sh member remove %" PRIx64 "\", then run \"dhetcd recover %s\"",
+                              ", but this job did not add it, and leaves it alone. Remove it with \"etcdctl.sh member "
+                              "remove %" PRIx64 "\", then run \"dhetcd recover %s\"",
                               h->address, found->id, found->id, w->job);
 }
 

@@ -95,7 +95,7 @@ int estimate_check_transfer(Work *w, char **reterr) {
         if (usec <= w->config->sync_timeout_usec + w->config->step_timeout_usec)
                 return 0;
 
-        text = format("A new node would time out, since it needs about %s for its data. Set SyncTimeoutSec=%" PRIu64
+        text = format("A new node would time out, because it needs about %s for its data. Set SyncTimeoutSec=%" PRIu64
                       " in the section [job] of /etc/dhetcd/dhetcd.conf",
                       span, 2 * usec / USEC_PER_SEC);
         return text ? problems_add(w, text, reterr) : -ENOMEM;

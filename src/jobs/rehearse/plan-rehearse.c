@@ -154,8 +154,7 @@ static void log_untried(Work *w, const View *v) {
                         continue;
 
                 what = format(
-                        "TLS from the clients of %s to the new nodes, since port %u is closed on the way; port %u "
-                        "is open",
+                        "TLS from the clients of %s to the new nodes, because port %u is blocked; port %u is open",
                         h->address, v->scratch->client_port, DH_ETCD_CLIENT_PORT);
                 problems_log_untried(w, what ?: h->address);
         }
@@ -255,7 +254,7 @@ static const Step step_rehearse_generate = {
 
 static const Step step_rehearse_unpack = {
         .name = "unpack",
-        .title = "Unpacking the package on the new nodes; their client folders stay",
+        .title = "Unpacking the package on the new nodes, without replacing their client folders",
         .changes = CHANGES_NEW,
         .asks = ALL_HOSTS,
         .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
@@ -297,7 +296,7 @@ static const Step step_rehearse_gate = {
 
 static const Step step_rehearse_roll_back = {
         .name = "roll-back",
-        .title = "Restoring and releasing every host",
+        .title = "Restoring and unlocking every host",
         .asks = ALL_HOSTS,
         .apply = roll_back_apply,
 };

@@ -90,7 +90,8 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
 
                 if (!finding_refuses(f, moment)) {
                         if (preflight || !f->known)
-                                work_event(w, EVENT_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s", message);
+                                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s",
+                                           message);
                         continue;
                 }
                 if (!preflight && f->known && problems_refuse_addition(w)) /* the preflight has reported it */
@@ -136,7 +137,7 @@ static int summarize(Work *w, Trial first_untried, char **reterr) {
                 return fail(reterr, -EUCLEAN, "the addition would fail: %s", first);
 
         return fail(reterr, -EUCLEAN,
-                    "the addition would fail, for %zu problems; \"journalctl -p err DHETCD_JOB=%s\" lists them. The "
+                    "the addition would fail with %zu problems; \"journalctl -p err DHETCD_JOB=%s\" lists them. The "
                     "first: %s",
                     n, w->job, first);
 }

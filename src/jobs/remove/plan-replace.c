@@ -49,23 +49,23 @@ static int remove_dead_check(void *world, char **reterr) {
         int r;
 
         if (host_is_member(old))
-                return skip_step(reterr, "it is alive, and leaves once the new node votes");
+                return skip_step(reterr, "the old member is alive, and is removed once the new node votes");
         if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0))
-                return skip_step(reterr, "it has left before the members were restarted");
+                return skip_step(reterr, "the old member was removed before the restarts");
         r = old->client_url ? etcd_status(w->etcd, old->client_url, ETCD_TIMEOUT, &s, NULL) : -ENOENT;
         if (r == -ECANCELED)
                 return r;
         runs = (r >= 0 && s.member_id == old->member_id && s.leader != 0) ||
                (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
         return runs ? fail(reterr, -EEXIST,
-                           "%s was dead, and runs again. Where it is to be replaced all the same: dhetcd replace %s %s",
+                           "%s was dead, but is running again. To replace it anyway: dhetcd replace %s %s",
                            old->address, old->address, w->request->nodes[0])
                     : 1;
 }
 
 static void remove_dead_foresee(void *world, StepForecast *f) {
         f->skipped = host_is_member(work_old_member(world));
-        f->why = f->skipped ? "it is alive, and leaves once the new node votes" : NULL;
+        f->why = f->skipped ? "the old member is alive, and is removed once the new node votes" : NULL;
 }
 
 static int remove_dead_apply(void *world, char **reterr) {
@@ -80,7 +80,7 @@ static int remove_dead_apply(void *world, char **reterr) {
 
 const Step step_remove_dead = {
         .name = "remove-dead",
-        .title = "Removing the member that is dead from the cluster",
+        .title = "Removing the dead member from the cluster",
         .asks = CHANGES_MEMBERS,
         .undoes = "a dead member is not added again",
         .foresee = remove_dead_foresee,
@@ -134,6 +134,7 @@ bool replace_removed_dead(Work *w) {
 char *replace_missing(Work *w) {
         if (!replace_removed_dead(w))
                 return NULL;
-        return format("the dead member %s was removed from the cluster, and no new one added. Add one: dhetcd add NODE",
-                      work_old_member(w)->address);
+        return format(
+                "the dead member %s was removed from the cluster, but no new one was added. Add one: dhetcd add NODE",
+                work_old_member(w)->address);
 }

@@ -49,7 +49,7 @@ static int remove_member_check(void *world, char **reterr) {
 
         return w->request->kind == JOB_REMOVE || host_is_member(work_old_member(w))
                        ? 1
-                       : skip_step(reterr, "it has left already");
+                       : skip_step(reterr, "the member was already removed");
 }
 
 const Step step_remove_member = {
@@ -80,8 +80,8 @@ int remove_stop_host(Work *w, Host *h, char **reterr) {
         r = host_prepare_data_directory(h->client, w->job, step, &(PrepareDataDirectoryRequest){ .move_aside = true },
                                         CALL_TIMEOUT, &why);
         if (r < 0)
-                work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: etcd's data were not moved aside: %s", h->address,
-                           error_text(why, r));
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "%s: etcd's data was not moved aside: %s",
+                           h->address, error_text(why, r));
         return 0;
 }
 
@@ -97,9 +97,10 @@ static int remove_stop_check(void *world, char **reterr) {
         Work *w = world;
 
         if (work_replaces_in_place(w))
-                return skip_step(reterr, "the new node is on its host");
-        return w->request->kind == JOB_REPLACE && host_is_lost(work_old_member(w)) ? skip_step(reterr, "it is dead")
-                                                                                   : 1;
+                return skip_step(reterr, "the new node is on the same host");
+        return w->request->kind == JOB_REPLACE && host_is_lost(work_old_member(w))
+                       ? skip_step(reterr, "the member is dead")
+                       : 1;
 }
 
 const Step step_remove_stop = {
@@ -128,6 +129,6 @@ static int remove_verify_apply(void *world, char **reterr) {
 
 const Step step_remove_verify = {
         .name = "remove-verify",
-        .title = "Verifying that the cluster is healthy without it",
+        .title = "Verifying that the cluster is healthy without the member",
         .apply = remove_verify_apply,
 };

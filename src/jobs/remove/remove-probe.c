@@ -44,9 +44,9 @@ static int plan_members(Work *w, const EtcdMembers *members, char **reterr) {
                         return r;
         }
         if (!work_old_member(w))
-                return fail(reterr, -ENOENT, "%s is no member of the cluster; see: dhetcd cluster", w->request->old);
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster; see: dhetcd cluster", w->request->old);
         if (members->n == 1)
-                return fail(reterr, -EINVAL, "%s is the only member: without it there is no cluster", w->request->old);
+                return fail(reterr, -EINVAL, "%s is the only member, and cannot be removed", w->request->old);
         return 0;
 }
 
@@ -74,8 +74,8 @@ static int leave_out_silent_hosts(Work *w, const View *v, char **reterr) {
                         return fail(reterr, host->error_code, "%s", host->error);
 
                 h->reach = REACH_LOST;
-                work_event(w, EVENT_WARNING, LOG_WARNING, h, "%s: nothing is changed there, as it does not answer: %s",
-                           h->address, host->error);
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
+                           "%s does not answer, so nothing is changed on it: %s", h->address, host->error);
         }
         return 0;
 }
@@ -92,9 +92,9 @@ static int find_vendor_cluster(Work *w, char **reterr) {
 
         if (!host_is_lost(target) && target->facts.cluster_id && !streq(target->facts.cluster_id, id)) {
                 target->reach = REACH_LOST;
-                work_event(w, EVENT_WARNING, LOG_WARNING, target,
-                           "%s: nothing is changed there, as its etcd is of another cluster by now, %s",
-                           target->address, target->facts.cluster_id);
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, target,
+                           "%s now belongs to another cluster (%s), so nothing is changed on it", target->address,
+                           target->facts.cluster_id);
         }
 
         w->roster.cluster_id = strdup(id);
@@ -190,7 +190,8 @@ static int check_planned(Work *w, char **reterr) {
                         r = r < 0 || etcd_members_find_id(members, h->member_id) ? r : -EAGAIN;
                 }
         return r < 0 || planned != members->n
-                       ? fail(reterr, -EAGAIN, "another job has changed the cluster meanwhile; see: dhetcd cluster")
+                       ? fail(reterr, -EAGAIN,
+                              "another job has changed the cluster in the meantime; see: dhetcd cluster")
                        : 0;
 }
 

@@ -65,16 +65,15 @@ static void list_tasks(const Work *w, const char *outside, json_t *left) {
         if (outside && (learns || (certificates && !w->request->resumes)))
                 add_task(left, "clients",
                          format("The clients on %s %s. Copy this host's " DH_PACKAGE
-                                " to the same place there, and run "
-                                "there",
+                                " to the same path on each of them, and run there",
                                 outside,
                                 learns && !pauses ? "cannot connect until they have the new files"
                                                   : "need the new files"),
                          UNPACK);
         if (learns || certificates)
                 add_task(left, "restart",
-                         strdup("Restart the Deephaven processes on all hosts: one that is running may know only the "
-                                "old certificates, and then cannot connect again"),
+                         strdup("Restart the Deephaven processes on all hosts, because a running process may know only "
+                                "the old certificates and be unable to reconnect"),
                          NULL);
         if (pauses)
                 add_task(left, "renew", strdup("Then give the members their new certificates, on this host"),

@@ -92,7 +92,8 @@ static void restart_foresee(void *world, StepForecast *f) {
 
         f->restarts = CHANGES_MEMBERS;
         f->outage_seconds = RESTART_SECONDS;
-        f->why = "open connections may be all that holds the quorum, and a member that restarts alone could not rejoin";
+        f->why = "the quorum may depend on connections that are already open, and a member that restarts alone could "
+                 "not rejoin";
 }
 
 const Step step_renew_restart = {
@@ -207,7 +208,7 @@ static int retire_check(void *world, char **reterr) {
         if (renewal_noted(w, RENEWAL_PAUSES))
                 return skip_step(reterr, "the members still have their old certificates");
         if (renewal_noted(w, RENEWAL_FORCED))
-                return skip_step(reterr, "with --force the old CA may not be the generator's");
+                return skip_step(reterr, "with --force, the old CA may not be the generator's");
         return 1;
 }
 
@@ -237,7 +238,7 @@ static void retire_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
         f->skipped = w->request->force || (w->request->pauses && !w->request->resumes);
-        f->why = "a running etcd trusts it until its next restart; the CA of clients' certificates stays";
+        f->why = "a running etcd trusts it until its next restart; the CA of the client certificates is kept";
 }
 
 const Step step_renew_retire = {

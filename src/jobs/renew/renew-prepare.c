@@ -17,7 +17,7 @@
 #include "renew.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
-#define OF_FIRST_PHASE "the package is that of the first phase"
+#define OF_FIRST_PHASE "the package of the first phase is used"
 
 static int generate_check(void *world, char **reterr) {
         int r;
@@ -100,9 +100,9 @@ static void warn_of_kept(Work *w, const Host *h, const json_t *folders) {
         _cleanup_free_ char *names = json_array_size(folders) > 0 ? json_join(folders, ", ") : NULL;
 
         if (names)
-                work_event(w, EVENT_WARNING, LOG_WARNING, h,
-                           "%s: these client folders keep their certificates, since the package has none for the same "
-                           "user from the same issuer: %s",
+                work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, h,
+                           "%s: these client folders keep their certificates, because the package has none for the "
+                           "same user from the same issuer: %s",
                            h->address, names);
 }
 
@@ -155,13 +155,13 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
             X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
                 return fail(reterr, -EPERM,
                             "%s: its %s certificate was not issued by config_generator.sh: the issuer is '%s', and the "
-                            "generator's is '%s'. Get a new certificate from that issuer. To replace it all the same: "
-                            "dhetcd renew --force",
+                            "generator's is '%s'. Get a new certificate from that issuer. To replace it anyway: dhetcd "
+                            "renew --force",
                             h->address, port, issuer_of(old, present), issuer_of(new, generated));
         if (X509_cmp(old->items[0], new->items[0]) == 0 || (after <= before && after < now_real() + NOTICE_USEC))
                 return fail(reterr, -EKEYEXPIRED,
-                            "%s: config_generator.sh has used its old %s certificate or CA again, which expires on %s. "
-                            "Move the keys that the generator keeps out of its way, and run this again",
+                            "%s: config_generator.sh has reused its old %s certificate or CA, which expires on %s. "
+                            "Move the generator's stored keys away, and run the command again",
                             h->address, port, date_of(after, date));
         return 0;
 }
@@ -290,7 +290,7 @@ static int prepare_apply(void *world, char **reterr) {
 
 static void prepare_foresee(void *world, StepForecast *f) {
         f->seconds = 2;
-        f->why = "the job is refused here if a member's certificate has another issuer than the generator's";
+        f->why = "the job is refused here if a member's certificate was not issued by the generator";
 }
 
 const Step step_renew_prepare = {
@@ -330,7 +330,7 @@ static void backup_foresee(void *world, StepForecast *f) {
 
 const Step step_renew_backup = {
         .name = "backup",
-        .title = "Saving a snapshot of etcd's data",
+        .title = "Saving a backup of etcd's data",
         .asks = CHANGES_THIS_HOST,
         .foresee = backup_foresee,
         .check = backup_check,

@@ -56,7 +56,7 @@ static int plan_configured_members(Work *w, const HostFacts *own, char **reterr)
 
         if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
                 return fail(reterr, -ENOENT,
-                            "this host has no config.yaml that names the members: run this on a member");
+                            "this host has no config.yaml that names the members; run the command on a member");
         qsort(entries->items, entries->n, sizeof(ClusterEntry), by_name);
 
         for (const ClusterEntry *e = entries->items; e < entries->items + entries->n; e++) {
@@ -66,7 +66,7 @@ static int plan_configured_members(Work *w, const HostFacts *own, char **reterr)
                 Host *h;
 
                 if (address_from_url(e->peer_url, address, &port) < 0 || work_find_host(w, address))
-                        return fail(reterr, -EUCLEAN, "initial-cluster in %s has no address of its own for '%s'",
+                        return fail(reterr, -EUCLEAN, "initial-cluster in %s has no distinct address for '%s'",
                                     DH_ETCD_CONFIG, SHORT(e->name));
 
                 client_url = address_url(address, DH_ETCD_CLIENT_PORT);
@@ -100,17 +100,15 @@ static int check_restartable(const Work *w, bool listed, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 if (!streq(h->facts.cluster_id, w->roster.cluster_id) ||
                     !streq(h->facts.data_directory.state, "in-use"))
-                        return fail(
-                                reterr, -EUCLEAN,
-                                "%s counts as a member, but has no data of this cluster. If it is none, take it out "
-                                "of initial-cluster in %s on every member",
-                                h->address, DH_ETCD_CONFIG);
+                        return fail(reterr, -EUCLEAN,
+                                    "%s is listed as a member, but has no data of this cluster. If it is not a member, "
+                                    "remove it from initial-cluster in %s on every member",
+                                    h->address, DH_ETCD_CONFIG);
                 if (!listed && !names_the_roster(w, &h->facts))
-                        return fail(
-                                reterr, -EUCLEAN,
-                                "etcd cannot be asked for its members, and %s names other ones than this host. Make "
-                                "initial-cluster in %s list all members, on every member",
-                                h->address, DH_ETCD_CONFIG);
+                        return fail(reterr, -EUCLEAN,
+                                    "etcd does not return its member list, and %s lists other members than this host "
+                                    "does. Make initial-cluster in %s list all members, on every member",
+                                    h->address, DH_ETCD_CONFIG);
         }
         return 0;
 }
@@ -140,9 +138,9 @@ static int plan_with_list(Work *w, const HostFacts *own, View *v, char **reterr)
 
         r = all_members_describe(w, v, reterr);
         if (r < 0)
-                return fail_prefix(reterr, r,
-                                   "a renewal needs the host of every member (for one that never comes back: dhetcd "
-                                   "remove ADDRESS)");
+                return fail_prefix(
+                        reterr, r,
+                        "a renewal needs the host of every member (if one is permanently lost: dhetcd remove ADDRESS)");
         return 0;
 }
 
@@ -176,8 +174,8 @@ static int check_all_work(const Work *w, const View *v, char **reterr) {
                 if (!member_works(m) || m->lag > VOTER_LAG_MAX)
                         return fail(reterr, -EHOSTDOWN,
                                     "member %s is not healthy (%s), and a renewal needs every member. See: dhetcd "
-                                    "doctor. Where it never comes back: dhetcd remove %s",
-                                    h->address, m->error ?: "it does not keep up with a leader", h->address);
+                                    "doctor. If it is permanently lost: dhetcd remove %s",
+                                    h->address, m->error ?: "it does not keep up with the leader", h->address);
         }
         return 0;
 }
@@ -202,14 +200,14 @@ static int check_first_phase(Work *w, bool expired, char **reterr) {
                 return r;
         if (r == 0 && w->request->resumes)
                 return fail(reterr, -ENOENT,
-                            "this host has not done the first phase of a renewal for the present members. Run this "
-                            "where it was done, or begin anew: dhetcd renew");
+                            "this host has not done the first phase of a renewal for the present members. Run the "
+                            "command on the host that did, or start over: dhetcd renew");
         if (r == 0)
                 return w->request->force ? note_flag(w, RENEWAL_FORCED, reterr) : 0;
         if (!w->request->resumes && !expired)
                 return fail(reterr, -EALREADY,
                             "job %s has done the first phase of a renewal. Once all clients have the new files: dhetcd "
-                            "renew --continue. To begin anew instead, remove " FIRST_PHASE_RECORD,
+                            "renew --continue. To start over instead, remove " FIRST_PHASE_RECORD,
                             json_get_string(first, "job") ?: "?");
         if (w->request->force || json_is_true(json_object_get(first, "force"))) {
                 r = note_flag(w, RENEWAL_FORCED, reterr);
@@ -229,23 +227,22 @@ static int announce(Work *w, const Host *expired) {
                 return r;
 
         if (expired)
-                work_event(w, EVENT_WARNING, LOG_WARNING, expired,
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, expired,
                            "A certificate of %s has expired, or will within minutes, so a member that restarts alone "
-                           "could not rejoin. All members are restarted together, and the cluster serves nobody "
-                           "meanwhile",
+                           "could not rejoin. All members are restarted together, and the cluster is unavailable "
+                           "during that time",
                            expired->address);
         if (outside && expired)
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                           "If the generator makes a new CA, the clients on %s need new files afterwards", outside);
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                           "If the generator creates a new CA, the clients on %s need new files afterwards", outside);
         else if (outside && !w->request->resumes && !w->transaction)
-                work_event(
-                        w, EVENT_WARNING, LOG_NOTICE, NULL,
-                        "If the generator makes a new CA, the job ends after its first phase: the clients on %s have "
-                        "to learn that CA first",
-                        outside);
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "If the generator creates a new CA, the job ends after its first phase: the clients on %s "
+                           "have to learn that CA first",
+                           outside);
         else if (!expired && !w->request->resumes && !w->request->pauses && !w->transaction)
-                work_event(w, EVENT_WARNING, LOG_NOTICE, NULL,
-                           "If the generator makes a new CA, Deephaven processes that are running may be unable to "
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "If the generator creates a new CA, Deephaven processes that are running may be unable to "
                            "connect again until they are restarted. To restart them before the members change: dhetcd "
                            "renew --first-phase");
         return 0;

@@ -177,8 +177,8 @@ static int gate_happened(void *world, char **reterr) {
 
 static void gate_foresee(void *world, StepForecast *f) {
         f->why = renewal_is_expired(world)
-                         ? "with expired certificates that is possible only after the restart; the point of no return"
-                         : "the point of no return: from there on what fails is tried again, not undone";
+                         ? "with expired certificates this is possible only after the restart; the point of no return"
+                         : "the point of no return: later steps are retried, not rolled back";
 }
 
 const Step step_renew_gate = {

@@ -152,13 +152,13 @@ static void trust_foresee(void *world, StepForecast *f) {
 
         f->restarts = CHANGES_MEMBERS;
         f->perhaps = true;
-        f->why = "only where config_generator.sh makes a new CA are the members restarted: one at a time, the leader "
+        f->why = "the members are restarted only if config_generator.sh creates a new CA: one at a time, the leader "
                  "last";
 }
 
 const Step step_renew_trust = {
         .name = "renew-trust",
-        .title = "Making members and clients trust the new certificates beside the old ones",
+        .title = "Making members and clients trust the new certificates in addition to the old ones",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .undoes = "every host gets its old files back, without a restart",
         .foresee = trust_foresee,

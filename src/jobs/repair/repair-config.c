@@ -16,7 +16,7 @@ static int repair_config_check(void *world, char **ret_why) {
 
         return repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL)
                        ? 1
-                       : skip_step(ret_why, "every config.yaml is as the member list");
+                       : skip_step(ret_why, "every config.yaml matches the member list");
 }
 
 static int repair_config_apply(void *world, char **reterr) {

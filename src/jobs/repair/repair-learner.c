@@ -38,7 +38,7 @@ static int repair_learner_apply(void *world, char **reterr) {
         if (!m)
                 return 0;
         if (!m->learner || *m->name != '\0')
-                return fail(reterr, -EBUSY, "member %" PRIx64 " has started meanwhile; see: dhetcd cluster", id);
+                return fail(reterr, -EBUSY, "member %" PRIx64 " has started in the meantime; see: dhetcd cluster", id);
         r = cluster_change(w, NULL, remove_from, &id, reterr);
         return r == -ENOENT ? 0 : r;
 }

@@ -5,7 +5,7 @@
 #include "repair.h"
 
 static int repair_owner_check(void *world, char **ret_why) {
-        return repair_find(world, "data-owner", NULL) ? 1 : skip_step(ret_why, "every data directory is etcd's");
+        return repair_find(world, "data-owner", NULL) ? 1 : skip_step(ret_why, "every data directory is owned by etcd");
 }
 
 /* Learners, too, and whoever else is no member in the plan. */
@@ -25,7 +25,7 @@ static int repair_owner_apply(void *world, char **reterr) {
 
 const Step step_repair_owner = {
         .name = "repair-owner",
-        .title = "Giving data directories to etcd",
+        .title = "Changing the owner of data directories to etcd",
         .check = repair_owner_check,
         .apply = repair_owner_apply,
 };

@@ -95,7 +95,7 @@ static int repair_probe_apply(void *world, char **reterr) {
                 return r;
         if (v.cluster.source != LIST_OF_QUORUM)
                 return fail(reterr, -EHOSTDOWN,
-                            "without the cluster's member list nothing can be fixed (%s); see: dhetcd doctor",
+                            "nothing can be fixed without the cluster's member list (%s); see: dhetcd doctor",
                             v.cluster.error ?: "no quorum");
 
         r = choose(w, &v, repairs);

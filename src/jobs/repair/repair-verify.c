@@ -18,7 +18,7 @@ static int check_seen(const Work *w, const View *v, char **reterr) {
         size_t i;
 
         if (v->cluster.source != LIST_OF_QUORUM)
-                return fail(reterr, -EHOSTDOWN, "the cluster gives no member list any more (%s)",
+                return fail(reterr, -EHOSTDOWN, "the cluster no longer returns its member list (%s)",
                             v->cluster.error ?: "no quorum");
 
         json_array_foreach (repair_list(w), i, repair) {
@@ -26,8 +26,8 @@ static int check_seen(const Work *w, const View *v, char **reterr) {
                 const ViewHost *host = view_host(v, json_get_string(repair, "host"));
 
                 if (!is_later(id) && host && host->error)
-                        return fail(reterr, -EHOSTDOWN, "%s: whether \"%s\" is fixed cannot be seen: %s", host->address,
-                                    id, host->error);
+                        return fail(reterr, -EHOSTDOWN, "%s: could not check whether \"%s\" is fixed: %s",
+                                    host->address, id, host->error);
         }
         return 0;
 }
@@ -52,13 +52,13 @@ static int repair_verify_apply(void *world, char **reterr) {
 
         for (const Finding *f = findings.first; f; f = f->next)
                 if (!is_later(f->check->id) && repair_find(w, f->check->id, f->host ?: ""))
-                        return fail(reterr, -EUCLEAN, "%s: \"%s\" is still there: %s", f->host ?: "the cluster",
+                        return fail(reterr, -EUCLEAN, "%s: \"%s\" is not fixed: %s", f->host ?: "the cluster",
                                     f->check->id, f->evidence);
         return 0;
 }
 
 const Step step_repair_verify = {
         .name = "repair-verify",
-        .title = "Examining all of it once more",
+        .title = "Checking everything again",
         .apply = repair_verify_apply,
 };

@@ -24,7 +24,7 @@ static int is_alone(Work *w, char **reterr) {
                 own->member_id = members->items[0].id;
                 return 1;
         }
-        (void) fail(reterr, -EUCLEAN, "%s: the member list has %zu members, not this one alone", own->address,
+        (void) fail(reterr, -EUCLEAN, "%s: the member list has %zu members instead of only this one", own->address,
                     members->n);
 
         /* Before 3.5.25 force-new-cluster leaves learners in the list. */

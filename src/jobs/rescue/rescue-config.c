@@ -54,7 +54,8 @@ static int rescue_config_prove(void *world, char **reterr) {
         if (r < 0)
                 return r;
         if (!streq(facts.config.initial_cluster, cluster) || facts.config.force_new_cluster != forces(w))
-                return fail(reterr, -EUCLEAN, "%s: %s is not what was written to it", own->address, DH_ETCD_CONFIG);
+                return fail(reterr, -EUCLEAN, "%s: %s does not have the values that were written to it", own->address,
+                            DH_ETCD_CONFIG);
         return 0;
 }
 

@@ -55,7 +55,7 @@ static int rescue_data_apply(void *world, char **reterr) {
 
 const Step step_rescue_data = {
         .name = "rescue-data",
-        .title = "Moving the data directory aside, and putting a copy or a snapshot in its place",
+        .title = "Moving the data directory aside, and putting a copy or a backup in its place",
         .changes = CHANGES_THIS_HOST,
         .apply = rescue_data_apply,
 };

@@ -29,7 +29,7 @@ static int add_own_member(Work *w, RescueView *v, char **reterr) {
         if (address_from_url(f->config.initial_advertise_peer_urls, of_url, &port) >= 0)
                 address = of_url;
         if (!address)
-                return fail(reterr, -EADDRNOTAVAIL, "this host has no address that others could reach");
+                return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
 
         client_url = address_url(address, DH_ETCD_CLIENT_PORT);
         if (!client_url)
@@ -72,7 +72,7 @@ static int examine_cluster(Work *w, RescueView *v, char **reterr) {
         if (r < 0)
                 return r;
 
-        work_progress(w, "asking %zu members for some seconds whether they have a quorum", view_voters(&v->view));
+        work_progress(w, "asking %zu members for a few seconds whether they have a quorum", view_voters(&v->view));
         r = quorum_watch(w, &v->view);
         if (r < 0)
                 return r;
@@ -112,8 +112,8 @@ static void warn_of_undecided_restore(Work *w, const HostFacts *own) {
                 return;
 
         work_event(w, EVENT_RESCUE_PLAN, LOG_WARNING, NULL,
-                   "Job %s is a restore. If it has swapped this member's data, the rescue goes on with the data of "
-                   "that backup, and all that was written since is only in %s.dhetcd-%s.restore-stage",
+                   "Job %s is a restore. If it has swapped this member's data, the rescue continues with the data of "
+                   "that backup, and later writes exist only in %s.dhetcd-%s.restore-stage",
                    own->lock.job, own->data_directory.path ?: DH_ETCD_DATA_PARENT "/*", own->lock.job);
 }
 
@@ -211,7 +211,8 @@ static int rescue_probe_apply(void *world, char **reterr) {
         rescue_report_plan(w, &v);
         warn_of_undecided_restore(w, &v.facts);
         if (!w->request->rescue.confirmed)
-                return fail(reterr, -ECANCELED, "this was only the plan. To do it, and to lose what it says: %s",
+                return fail(reterr, -ECANCELED,
+                            "this was only the plan. To carry it out, and accept the losses that it lists: %s",
                             command ?: "dhetcd rescue --yes-i-lose-quorum");
         return save_rescue_plan(w, &v, reterr);
 }

@@ -11,7 +11,7 @@ static int rescue_release_check(void *world, char **reterr) {
         Work *w = world;
 
         return w->request->rescue.snapshot && rescue_has_answered(w)
-                       ? skip_step(reterr, "a restored snapshot needs no force-new-cluster")
+                       ? skip_step(reterr, "a restored backup needs no force-new-cluster")
                        : 1;
 }
 

@@ -28,7 +28,7 @@ static const char *describe_sign(const ViewMember *m) {
                 return "answers, and may be a learner";
         if (m->sign == SIGN_UNKNOWN)
                 return "runs, but serves no clients";
-        return m->learner ? "answers" : "answers, and knows no leader";
+        return m->learner ? "answers" : "answers, but has no leader";
 }
 
 static void report_found(Work *w, const RescueView *v) {
@@ -72,9 +72,8 @@ static void report_work(Work *w, const RescueView *v) {
                      "alone.",
                      w->backup->path);
         else
-                line(w,
-                     "It would start etcd on a copy of it with force-new-cluster, as a cluster of this member alone, "
-                     "and once more without.");
+                line(w, "It would start etcd on a copy of that data with force-new-cluster, as a cluster of this "
+                        "member alone, and then restart it without that setting.");
 }
 
 static void report_loss(Work *w, const RescueView *v) {
@@ -90,8 +89,8 @@ static void report_loss(Work *w, const RescueView *v) {
         FOREACH_VIEW_MEMBER (m, &v->view)
                 if (!streq(m->peer_url, v->own->peer_url))
                         line(w,
-                             "Lost: member %s, whatever it has. Be sure that it is off, and try to bring it back "
-                             "first: members that only this host cannot see would go on as another cluster.",
+                             "Lost: member %s and its data. Try to bring it back first, and make sure that it is off: "
+                             "members that are only unreachable from this host would continue as a second cluster.",
                              member_label(m));
         if (!w->backup)
                 line(w, "Note: etcd before 3.5.22 keeps a record of the lost voters, which reappear as members on etcd "

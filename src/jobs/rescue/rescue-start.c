@@ -19,7 +19,7 @@ static int note_boot(Work *w, char **reterr) {
 
         r = sd_id128_get_boot(&id);
         if (r < 0)
-                return fail(reterr, r, "this boot has no ID: %s", strerror(-r));
+                return fail(reterr, r, "the boot ID cannot be read: %s", strerror(-r));
         return txn_remember(w->transaction, "boot", json_string(sd_id128_to_string(id, text)), reterr);
 }
 
@@ -100,8 +100,8 @@ static int rescue_start_check(void *world, char **reterr) {
         r = is_still_lost(w);
         return r != 0 ? r
                       : fail(reterr, -EEXIST,
-                             "the other members are back, and have a quorum: a rescue would lose what they "
-                             "acknowledge");
+                             "the other members are back and have a quorum, so a rescue would lose the writes that "
+                             "they acknowledge");
 }
 
 /* The last chance to cancel: once requested, the start happens even if nobody waits for it. */
@@ -156,9 +156,9 @@ static int rescue_start_happened(void *world, char **reterr) {
         if (streq(state, "active"))
                 return 1;
         if (facts.unit.job)
-                return fail(reterr, -EAGAIN, "%s: a job of systemd for %s is not done yet", own->address, DH_ETCD_UNIT);
+                return fail(reterr, -EAGAIN, "%s: a systemd job for %s is still pending", own->address, DH_ETCD_UNIT);
         if (!streq(state, "inactive") && !streq(state, "failed") && !streq(facts.unit.sub_state, "auto-restart"))
-                return fail(reterr, -EAGAIN, "%s: %s is %s", own->address, DH_ETCD_UNIT, state ?: "not known");
+                return fail(reterr, -EAGAIN, "%s: %s is %s", own->address, DH_ETCD_UNIT, state ?: "unknown");
         if (!boot)
                 return 0;
         return txn_recall(w->transaction, "start-failed") ? forget_boot(w, reterr) : assume_started(w, reterr);

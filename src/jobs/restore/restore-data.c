@@ -26,7 +26,7 @@ void restore_say(Work *w, const char *fmt, ...) {
         va_start(ap, fmt);
         text = format_args(fmt, ap);
         va_end(ap);
-        work_event(w, w->transaction ? EVENT_RESCUE_PLAN : EVENT_WARNING, LOG_NOTICE, NULL, "%s", text ?: fmt);
+        work_event(w, w->transaction ? EVENT_RESCUE_PLAN : EVENT_JOB_NOTE, LOG_NOTICE, NULL, "%s", text ?: fmt);
 }
 
 /* ---- before anything is changed ---- */
@@ -91,15 +91,16 @@ static void report_backup(Work *w, bool bumps) {
                 restore_say(w, "The client folders and the package on the job's hosts get the passwords of the backup. "
                                "Other hosts of the installation are locked out until the installer has run.");
         if (b->locked_out)
-                restore_say(w, "Locked out: the client folders %s, whose passwords the backup's data does not accept.",
+                restore_say(w, "Locked out: the client folders %s, whose passwords are not valid in the backup's data.",
                             locked_out ?: "?");
         if (bumps)
                 restore_say(w, "The revision is raised, so that watchers get an error instead of missing writes. "
                                "Deephaven's processes must be restarted afterwards.");
         else
                 restore_say(w,
-                            "The revision falls to %" PRId64 ", since raising it needs etcd 3.4.27 or 3.5.10. Watchers "
-                            "miss writes without an error until Deephaven's processes are restarted.",
+                            "The revision falls to %" PRId64
+                            ", because raising it needs etcd 3.4.27 or 3.5.10. Watchers miss writes without an error "
+                            "until Deephaven's processes are restarted.",
                             b->revision);
 }
 
@@ -248,7 +249,8 @@ int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) {
                 return 0;
 
         if (status->revision < json_get_integer(note, "revision", 0))
-                return fail(reterr, -EUCLEAN, "the cluster has revision %" PRId64 ", and so not the restored data",
+                return fail(reterr, -EUCLEAN,
+                            "the cluster has revision %" PRId64 ", so it does not have the restored data",
                             status->revision);
         return on_hosts(w, NULL, set_cluster_id, reterr);
 }

@@ -36,8 +36,8 @@ static int assume_members_of_backup(Work *w, Probe *p, char **reterr) {
 
         if (!w->backup->manifest || !w->backup->package || !json_get_string(w->backup->manifest, "cluster_id"))
                 return fail(reterr, -ENOENT,
-                            "this host has no etcd configuration, and %s has none to give it. Use an archive of "
-                            "\"dhetcd backup --export\"; or let the installer make a cluster, and restore into that",
+                            "this host has no etcd configuration, and %s contains none. Use an archive from \"dhetcd "
+                            "backup --export\", or let the installer create a cluster and restore into that",
                             w->backup->path);
 
         p->from_backup = true;
@@ -127,8 +127,8 @@ static int plan_hosts(Work *w, Probe *p, char **reterr) {
         if (p->from_backup)
                 return fail(reterr, -EINVAL,
                             "this host has no etcd configuration, and none of the addresses of the backup's members. "
-                            "Run the restore on a host that has one; or let the installer make a cluster, and restore "
-                            "into that");
+                            "Run the restore on a host that has one of them, or let the installer create a cluster and "
+                            "restore into that");
         return work_add_this_host(w, &p->own, &h, reterr);
 }
 
@@ -155,8 +155,8 @@ static size_t leave_silent_out(Work *w, View *v) {
                         continue;
 
                 restore_say(w,
-                            "Left out: %s, which does not answer. It leaves the clients' endpoints, and its etcd is "
-                            "stopped when it returns.",
+                            "Left out: %s, which does not answer. It is removed from the clients' endpoints, and its "
+                            "etcd is stopped when it returns.",
                             h->address);
                 leave_out(h, host);
                 n++;
@@ -180,8 +180,9 @@ static int find_cluster_id(Work *w, const Probe *p, char **reterr) {
                                     h->address, h->facts.cluster_id ?: "?", id);
                 if (!streq(h->facts.config.initial_advertise_peer_urls, h->peer_url) ||
                     !streq(h->facts.config.name, h->name))
-                        return fail(reterr, -EUCLEAN, "%s: %s is not that of the member %s at %s; see: dhetcd doctor",
-                                    h->address, DH_ETCD_CONFIG, h->name, h->peer_url);
+                        return fail(reterr, -EUCLEAN,
+                                    "%s: %s does not belong to the member %s at %s; see: dhetcd doctor", h->address,
+                                    DH_ETCD_CONFIG, h->name, h->peer_url);
                 id = h->facts.cluster_id;
         }
 
@@ -242,9 +243,9 @@ static int check_locks(Work *w, char **reterr) {
 
                 if (job && !streq(job, w->request->rescue.job))
                         return fail(reterr, -EBUSY,
-                                    "%s is locked by job %s of %s. If that job is stuck, run there, with an export of "
-                                    "a backup that it lacks: dhetcd restore %s %s. If that host is lost, first run "
-                                    "here: dhetcd recover --takeover %s",
+                                    "%s is locked by job %s of %s. If that job is stuck, run on its host (copy an "
+                                    "exported backup there if it has none): dhetcd restore %s %s. If that host is "
+                                    "lost, first run here: dhetcd recover --takeover %s",
                                     h->address, job, h->facts.lock.coordinator ?: "?", w->request->rescue.snapshot, job,
                                     job);
         }
@@ -271,11 +272,11 @@ static int examine_hosts(Work *w, Probe *p, char **reterr) {
 
         silent = leave_silent_out(w, v) + possible;
         if (silent > voters / 2 && !w->request->rescue.others_are_off)
-                return fail(
-                        reterr, -EHOSTUNREACH,
-                        "%zu of %zu members do not answer. If only this host cannot reach them, they would go on as "
-                        "a second cluster. Bring them back; or make sure that they are off, and add --others-are-off",
-                        silent, voters);
+                return fail(reterr, -EHOSTUNREACH,
+                            "%zu of %zu members do not answer. If they are only unreachable from this host, they would "
+                            "continue as a second cluster. Bring them back, or make sure that they are off and add "
+                            "--others-are-off",
+                            silent, voters);
 
         r = find_cluster_id(w, p, reterr);
         if (r < 0)
@@ -339,7 +340,7 @@ static int restore_probe_apply(void *world, char **reterr) {
 
         w->db_size = view_db_size(&p.view);
         if (p.view.cluster.source != LIST_OF_QUORUM)
-                restore_say(w, "No quorum answers, so the present data cannot be saved as a backup.");
+                restore_say(w, "The cluster has no quorum, so the present data cannot be saved as a backup.");
         restore_say(w, "Each member's present data is kept beside its data directory, and is never deleted.");
         if (!w->transaction)
                 return 0;
@@ -357,12 +358,12 @@ static void restore_probe_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
         f->seconds = 3 + (unsigned) (w->backup->bytes >> 26);
-        f->why = "nothing is changed before the backup is proved";
+        f->why = "nothing is changed before the backup is verified";
 }
 
 const Step step_restore_probe = {
         .name = "restore-probe",
-        .title = "Checking every host, and proving the backup",
+        .title = "Checking every host, and verifying the backup",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .foresee = restore_probe_foresee,
         .refuses = true,

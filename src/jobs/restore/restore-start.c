@@ -100,7 +100,7 @@ static int restore_decide_happened(void *world, char **reterr) {
 
 const Step step_restore_decide = {
         .name = "restore-decide",
-        .title = "Recording on every host that the restored data counts",
+        .title = "Recording on every host that the restored data is final",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .point_of_no_return = true,
         .check = restore_decide_check,
@@ -122,8 +122,9 @@ static int start_member(Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
         if (streq(h->facts.unit.unit_file_state, "disabled"))
-                work_event(w, EVENT_WARNING, LOG_WARNING, h, "No boot starts etcd on %s. There: systemctl enable %s",
-                           h->address, DH_ETCD_UNIT);
+                work_event(w, EVENT_WARNING, LOG_WARNING, h,
+                           "etcd on %s is not started at boot. On that host, run: systemctl enable %s", h->address,
+                           DH_ETCD_UNIT);
         if (!streq(h->facts.unit.load_state, "not-found"))
                 return 0;
 
@@ -197,7 +198,7 @@ static int learn_members(Work *w, void *userdata, char **reterr) {
         int r;
 
         if (!first)
-                return fail(reterr, -EHOSTDOWN, "no member takes part in the job any more");
+                return fail(reterr, -EHOSTDOWN, "no member is left in the job");
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 if (!host_is_member(h) || !h->client_url)
@@ -249,7 +250,7 @@ static int remember_summary(Work *w, const EtcdStatus *status, char **reterr) {
                             json_sprintf("the backup %s is restored, as cluster %" PRIx64 " with %zu member%s%s%s. "
                                          "Deephaven's processes must be restarted now",
                                          w->request->rescue.snapshot, status->cluster_id, n, n == 1 ? "" : "s",
-                                         silent ? "; silent, and started on return: " : "", list),
+                                         silent ? "; unreachable, and started on their return: " : "", list),
                             reterr);
 }
 

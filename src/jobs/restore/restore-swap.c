@@ -60,7 +60,7 @@ const Step step_restore_lock = {
         .name = "restore-lock",
         .title = "Locking every host and taking a first snapshot",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .undoes = "every host is as in its first snapshot, and released",
+        .undoes = "every host is restored to its first snapshot, and unlocked",
         .refuses = true,
         .locks_all = true,
         .apply = restore_lock_apply,
@@ -82,7 +82,7 @@ static void restore_stage_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
         f->seconds = 2 + (unsigned) (w->backup->bytes / BYTES_PER_SEC);
-        f->why = "the cluster goes on running";
+        f->why = "the cluster keeps running";
 }
 
 const Step step_restore_stage = {
@@ -97,7 +97,9 @@ const Step step_restore_stage = {
 /* ---- the present data ---- */
 
 static int restore_save_check(void *world, char **reterr) {
-        return has_quorum(world) ? 1 : skip_step(reterr, "no quorum answers; the members' data directories are kept");
+        return has_quorum(world)
+                       ? 1
+                       : skip_step(reterr, "the cluster has no quorum; the members' data directories are kept");
 }
 
 /* A cluster whose data is broken may give no snapshot, and is the one that needs a restore most. */
@@ -109,7 +111,7 @@ static int restore_save_apply(void *world, char **reterr) {
         if (r == -ECANCELED || r == -ENOMEM || r == -ENOSPC)
                 return fail(reterr, r, "%s", error_text(why, r));
         if (r < 0)
-                work_event(world, EVENT_WARNING, LOG_WARNING, NULL,
+                work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The present data is kept only in the members' data directories, not as a backup: %s",
                            error_text(why, r));
         return 0;
@@ -118,8 +120,8 @@ static int restore_save_apply(void *world, char **reterr) {
 static void restore_save_foresee(void *world, StepForecast *f) {
         step_backup.foresee(world, f);
         f->skipped = !has_quorum(world);
-        f->why = "restoring it takes the restore back; later writes are only in the old data directories, which are "
-                 "kept";
+        f->why = "restoring that backup undoes this restore; later writes are only in the old data directories, which "
+                 "are kept";
 }
 
 const Step step_restore_save = {
@@ -143,7 +145,7 @@ static int restore_block_apply(void *world, char **reterr) {
 
 const Step step_restore_block = {
         .name = "restore-block",
-        .title = "Keeping every member from being started, also by a boot",
+        .title = "Blocking the start of every member, also across a reboot",
         .asks = CHANGES_MEMBERS,
         .undoes = "the members may be started again",
         .apply = restore_block_apply,
@@ -231,7 +233,7 @@ static int restore_swap_apply(void *world, char **reterr) {
 
 static void restore_swap_foresee(void *world, StepForecast *f) {
         f->outage_seconds = OUTAGE_SECONDS;
-        f->why = "the cluster serves nobody until its members are started again; open watches can add some seconds";
+        f->why = "the cluster is unavailable until its members are started again; open watches can add a few seconds";
 }
 
 const Step step_restore_swap = {

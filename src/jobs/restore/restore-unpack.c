@@ -92,7 +92,7 @@ static int check_unpacked_host(Work *w, Host *h, char **reterr) {
                 return r;
         if (!streq(h->facts.config.initial_advertise_peer_urls, h->peer_url) ||
             !streq(h->facts.cluster_id, w->roster.cluster_id))
-                return fail(reterr, -EUCLEAN, "%s: after unpacking, %s is not that of %s in cluster %s", h->address,
+                return fail(reterr, -EUCLEAN, "%s: after unpacking, %s does not belong to %s in cluster %s", h->address,
                             DH_ETCD_CONFIG, h->peer_url, w->roster.cluster_id);
         return 0;
 }
@@ -111,7 +111,7 @@ const Step step_restore_unpack = {
         .title = "Unpacking the backup's configuration on hosts that have none",
         .changes = CHANGES_MEMBERS,
         .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
-        .undoes = "those hosts have no configuration again",
+        .undoes = "the unpacked configuration is removed again",
         .foresee = restore_unpack_foresee,
         .check = restore_unpack_check,
         .apply = restore_unpack_apply,

@@ -63,7 +63,7 @@ int all_members_describe(Work *w, View *v, char **reterr) {
                         return fail(reterr, h->error_code, "%s", h->error);
 
         if (!first || !first->facts.cluster_id)
-                return fail(reterr, -ENOENT, "%s: the link %s, which names the cluster, is not there",
+                return fail(reterr, -ENOENT, "%s: the link %s, which names the cluster, does not exist",
                             first ? first->address : "this host", DH_ETCD_LATEST);
 
         w->roster.cluster_id = strdup(first->facts.cluster_id);
@@ -136,7 +136,7 @@ const Step step_lock_members = {
         .name = "lock",
         .title = "Locking every host and taking a first snapshot",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .undoes = "every host is as in its first snapshot, and released",
+        .undoes = "every host is restored to its first snapshot, and unlocked",
         .refuses = true,
         .locks_all = true,
         .apply = lock_members_apply,

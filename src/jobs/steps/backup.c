@@ -69,7 +69,7 @@ static int find_source(Work *w, Host **ret, char **reterr) {
         }
         if (best == 0)
                 return fail(reterr, -EHOSTDOWN,
-                            "no member that has the cluster's data follows a leader; see: dhetcd doctor");
+                            "no member that has the cluster's data has a leader; see: dhetcd doctor");
         return 0;
 }
 
@@ -133,7 +133,7 @@ static int link_from_job(const Work *w, const Saving *s, char **reterr) {
 
         r = symlink(s->path, link) < 0 && errno != EEXIST ? -errno : fsync_parent(link);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be made: %s", link, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", link, strerror(-r));
         return 0;
 }
 
@@ -146,7 +146,7 @@ static int save_configuration(Work *w, const Saving *s) {
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0)
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The backup has etcd's data only, without configuration and passwords: %s",
                            error_text(why, r));
         return 0;
@@ -184,12 +184,12 @@ static void backup_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
         f->seconds = 1 + (unsigned) (w->db_size / BYTES_PER_SEC);
-        f->why = "the snapshot is kept, also when all is undone";
+        f->why = "the backup is kept, even after a rollback";
 }
 
 const Step step_backup = {
         .name = "backup",
-        .title = "Saving a snapshot of etcd's data",
+        .title = "Saving a backup of etcd's data",
         .asks = CHANGES_THIS_HOST,
         .foresee = backup_foresee,
         .apply = backup_apply,

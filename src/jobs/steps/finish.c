@@ -129,7 +129,7 @@ static int finish_prove(void *world, char **reterr) {
 }
 
 static void finish_foresee(void *world, StepForecast *f) {
-        f->why = "a running etcd reads none of it: no restart";
+        f->why = "a running etcd does not read these files, so no restart is needed";
 }
 
 const Step step_finish = {

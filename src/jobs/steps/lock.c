@@ -79,14 +79,14 @@ static int plan_again_beside(Work *w, const Roster *old, char **reterr) {
                 return r;
         if (w->present) {
                 w->present = 0;
-                return fail(reterr, -EEXIST, "the nodes were added by another job meanwhile");
+                return fail(reterr, -EEXIST, "another job added the nodes in the meantime");
         }
 
         for (size_t i = 0; i < old->n_hosts; i++) {
                 Host *new = work_find_host(w, old->hosts[i].address);
 
                 if (!new)
-                        return fail(reterr, -EUCLEAN, "%s was taken out of the cluster meanwhile",
+                        return fail(reterr, -EUCLEAN, "%s was removed from the cluster in the meantime",
                                     old->hosts[i].address);
                 new->hold = old->hosts[i].hold;
         }
@@ -120,7 +120,7 @@ static int lock_what_is(Work *w, char **reterr) {
                 if (r != 0)
                         return r;
                 if (plans == PLANS_MAX)
-                        return fail(reterr, -EAGAIN, "the cluster changes while it is examined: %s", why);
+                        return fail(reterr, -EAGAIN, "the cluster changed while it was being examined: %s", why);
                 work_progress(w, "%s. The cluster is examined again", why);
                 r = plan_again(w, reterr);
                 if (r < 0)
@@ -141,7 +141,7 @@ const Step step_lock = {
         .name = "lock",
         .title = "Locking every host and taking a first snapshot",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
-        .undoes = "every host is as in its first snapshot, and released",
+        .undoes = "every host is restored to its first snapshot, and unlocked",
         .refuses = true,
         .locks_all = true,
         .apply = lock_apply,

@@ -11,7 +11,7 @@
 static int restart_check(void *world, char **reterr) {
         const Work *w = world;
 
-        return w->request->restart_always ? 1 : skip_step(reterr, "a running etcd reads nothing of what was changed");
+        return w->request->restart_always ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
 }
 
 static bool wanted(Work *w, const Host *h) {
@@ -27,9 +27,9 @@ static void restart_foresee(void *world, StepForecast *f) {
 
         f->skipped = !w->request->restart_always;
         f->restarts = w->request->restart_always ? CHANGES_MEMBERS | CHANGES_NEW : 0;
-        f->why = w->request->restart_always
-                         ? "restart=always: one at a time, the leader last and only after it has handed over"
-                         : "a running etcd reads nothing of what was changed";
+        f->why = w->request->restart_always ? "restart=always: one at a time; the leader comes last, after it has "
+                                              "transferred the leadership"
+                                            : "a running etcd does not read the changed files";
 }
 
 const Step step_restart = {

@@ -81,14 +81,14 @@ static int unlock_apply(void *world, char **reterr) {
         r = note_result(w, &why);
 
         if (r < 0) /* nothing depends on it */
-                work_event(w, EVENT_WARNING, LOG_WARNING, NULL, "The report of this job is not complete: %s",
+                work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, NULL, "The report of this job is incomplete: %s",
                            error_text(why, r));
         return release_hosts(w, reterr);
 }
 
 const Step step_unlock = {
         .name = "unlock",
-        .title = "Releasing every host",
+        .title = "Unlocking every host",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
         .check = unlock_check,
         .apply = unlock_apply,

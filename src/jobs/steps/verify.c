@@ -78,8 +78,8 @@ char *verify_failure(const Work *w) {
         if (!why)
                 return NULL;
         if (job_traits(w->request->kind)->nodes_max == 0)
-                return format("the job has done what was requested, but a check fails since: %s", why);
-        return format("the members were changed as requested, but a check fails since: %s", why);
+                return format("the job has done what was requested, but a check now fails: %s", why);
+        return format("the members were changed as requested, but a check now fails: %s", why);
 }
 
 static int verify_apply(void *world, char **reterr) {

@@ -186,7 +186,7 @@ static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t c
                 return 0;
         }
         if (cluster_id != 0 && list->cluster_id != cluster_id) {
-                why = format("%s answers for another cluster than this host's member", endpoint);
+                why = format("%s belongs to a different cluster from this host's member", endpoint);
                 note_list_error(c, -EUCLEAN, why);
                 return 0;
         }
@@ -216,7 +216,7 @@ static int find_list_of_quorum(Work *w, char *const *endpoints, uint64_t cluster
                 if (ret_alive && strv_append(ret_alive, *url) < 0)
                         return -ENOMEM;
                 if (sign == SIGN_NO_LEADER) {
-                        why = format("%s knows no leader", *url);
+                        why = format("%s has no leader", *url);
                         note_list_error(c, -EHOSTDOWN, why);
                         continue;
                 }
@@ -334,7 +334,7 @@ int view_query_member(Work *w, View *v, ViewMember *m) {
                 m->silent = r < 0 && r != -EHOSTDOWN && cluster_may_pass(r);
         if (r < 0) {
                 if (m->sign != SIGN_UNKNOWN && cluster_may_pass(r))
-                        (void) fail(&m->error, r, "it runs, but its status needs a login, which needs a quorum");
+                        (void) fail(&m->error, r, "it is running, but its status needs a login, which needs a quorum");
                 else
                         m->sign = SIGN_UNKNOWN;
                 m->error = m->error ?: strdup(strerror(-r));

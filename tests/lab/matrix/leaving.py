@@ -120,7 +120,7 @@ class DeadReplacement(Replacement):
         need(ended["state"] in ("rolled-back", "failed"), f"the job is {ended['state']}: {ended['text']}")
         gone = {m for m in before.members if lab.old.address in m[2][0]} if ended["state"] == "failed" else set()
         need(oracle.members(lab) == before.members - gone, f"it is {ended['state']}: {oracle.members(lab)}")
-        need(("and no new one added" in ended["text"]) == bool(gone), f"the job says: {ended['text']}")
+        need(("but no new one was added" in ended["text"]) == bool(gone), f"the job says: {ended['text']}")
         for host in alive:
             now = lab.fingerprint(host.name)
             now.pop("sha256")

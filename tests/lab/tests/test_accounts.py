@@ -127,7 +127,7 @@ class Accounts(AccountCase):
                 said += [done.stdout, done.stderr]
                 self.as_user("irisadmin", "sh", "-c", f"rm {path}; mkfifo {path}")
                 done = self.as_user("alice", "dhetcd", "plan", address(2), timeout=60)
-                self.assertIn("no regular file", done.stdout + done.stderr)
+                self.assertIn("not a regular file", done.stdout + done.stderr)
                 self.as_user("irisadmin", "sh", "-c", f"rm {path}; mv {path}.away {path}")
         self.as_user("irisadmin", "sh", "-c", f"cp {CLIENT}/endpoints {CLIENT}/away; echo {SECRET} >{CLIENT}/endpoints")
         done = self.as_user("alice", "dhetcd", "plan", address(2))
@@ -149,7 +149,7 @@ class Accounts(AccountCase):
         try:
             done = self.as_user("alice", "dhetcd", "plan", address(2))
             self.assertIn(f"{USERS.replace('latest', self.version())} belongs to the user", done.stdout + done.stderr)
-            self.assertIn("Give it to root, and all below", done.stdout + done.stderr)
+            self.assertIn("Make it and everything below", done.stdout + done.stderr)
             self.lab.exec("dh1", ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", "AdminUser", "s", "{}"], check=False)
             loot = self.lab.exec("dh1", ["journalctl", "-q", "-o", "cat", "-t", "loot"]).stdout
             self.assertIn("Permission denied", loot)
@@ -300,7 +300,7 @@ class AccountsWhileJobsRun(AccountCase):
         before = self.lab.read("dh1", config)
         self.lab.exec("dh1", ["mv", self.PACKAGE, "/root/package"])
         self.as_user("irisadmin", "ln", "-s", config, self.PACKAGE)
-        self.assertIn(f"{self.PACKAGE} leads out of", self.add(address(2), expect=ROLLED_BACK))
+        self.assertIn(f"{self.PACKAGE} points outside", self.add(address(2), expect=ROLLED_BACK))
         self.assertEqual(self.lab.read("dh1", config), before)
         self.lab.exec("dh1", ["mv", "/root/package", self.PACKAGE])
 

@@ -76,7 +76,7 @@ class Gate(ChecksCase):
                           ("tcp dport 2380 meta length > 1000 drop", "full-sized packets do not arrive")):
             with self.subTest(rule=rule), self.filtered("dh2", "input", rule):
                 said = self.add(address(2), expect=REFUSED)
-                self.assertRegex(said, f"{address(2)}: port 2380 cannot be reached from {address(1)} \\(.*{why}\\)")
+                self.assertRegex(said, f"{address(2)}: port 2380 is unreachable from {address(1)} \\(.*{why}\\)")
         self.assert_unchanged(self.before, self.list_before)
 
     def test_new_nodes_cannot_reach_each_other(self):
@@ -85,7 +85,7 @@ class Gate(ChecksCase):
         cut = At(self, "run.backup.before-intent", lambda: self.filter("dh3", "input", rule))
         said = self.add(address(2), address(3), expect=ROLLED_BACK)
         cut.done()
-        self.assertIn(f"{address(2)}: its member cannot use the peer https://{address(3)}:2380", said)
+        self.assertIn(f"{address(2)}: its member cannot connect to the peer https://{address(3)}:2380", said)
         self.assert_unchanged(self.before, self.list_before)
 
     def test_new_nodes_clients_cannot_reach_a_member(self):
@@ -131,7 +131,7 @@ class Gate(ChecksCase):
         said = self.add(address(2), expect=FAILED)
         spoil.done()
         self.assertEqual(self.newest_job()["state"], "failed")
-        self.assertRegex(said, f"a check fails since: {address(2)}: client folder schema: the login fails")
+        self.assertRegex(said, f"a check now fails: {address(2)}: client folder schema: the login fails")
         self.assert_voters(2)
         self.assert_nothing_left()
 
@@ -165,7 +165,8 @@ class Later(ChecksCase):
 
     def test_2_settings(self):
         with self.changed("dh3", CONFIG, f"echo 'tls-min-version: TLS1.3' >>{CONFIG}"):
-            self.assertIn("tls-min-version is TLS1.3 there", self.assert_finds(("settings-differ", address(3))))
+            self.assertIn("tls-min-version is TLS1.3 on this member",
+                          self.assert_finds(("settings-differ", address(3))))
 
     def test_3_peers(self):
         """Both reach the leader, so that all three are healthy."""

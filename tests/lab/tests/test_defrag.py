@@ -64,7 +64,7 @@ class DefragThree(DefragCase):
 
         started = [self.etcd_started(h.name) for h in self.lab.hosts]
         said, job = self.defrag()
-        self.assertIn("nothing was changed, since no member would gain", said)
+        self.assertIn("nothing was changed, because no member would gain", said)
         self.assertEqual({s["state"] for s in job["steps"][1:]}, {"skipped"})
         self.assertEqual([self.etcd_started(h.name) for h in self.lab.hosts], started)
 
@@ -107,7 +107,7 @@ class DefragThree(DefragCase):
         with self.lab.writer() as writer:
             said, _ = self.defrag("--force", expect=ROLLED_BACK)
         writer.check()
-        self.assertIn("the defragmented copy has other data", said)
+        self.assertIn("the defragmented copy has different data", said)
         self.lab.wait_healthy(3)
         self.assert_unchanged(before, list_before)
         self.assert_no_copy()

@@ -168,7 +168,7 @@ class Doctor(DoctorCase):
     def test_c_other_version(self):
         with self.other_version("dh2") as other:
             found = self.wrong("dhetcd-version")
-        self.assertIn(f"dhetcd {other} there", found["dhetcd-version"]["evidence"])
+        self.assertIn(f"it has dhetcd {other},", found["dhetcd-version"]["evidence"])
 
     # -- members ----------------------------------------------------------------------------
     def test_d_voter_silent(self):
@@ -402,7 +402,7 @@ class DoctorBlind(DoctorCase):
         self.lab.exec("dh2", ["mv", "/root/kept", "/root/.ssh/authorized_keys"])
         done = self.dhetcd("watch", job)
         self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
-        self.assertIn('whether "config-state" is fixed cannot be seen', done.stdout + done.stderr)
+        self.assertIn('could not check whether "config-state" is fixed', done.stdout + done.stderr)
         self.assertEqual(states(self.lab), before)
         self.assert_nothing_left()
 
@@ -466,7 +466,7 @@ class DoctorLost(DoctorCase):
         learner = self.add_member(4, "--learner")
         job = self.fix_until("run.repair-learner.after-intent")
         self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"])
-        self.wait("it waits for late answers", lambda: any("may still happen" in str(e["MESSAGE"]) for e in self.journal(job)))
+        self.wait("it waits for late answers", lambda: any("may still take effect" in str(e["MESSAGE"]) for e in self.journal(job)))
         self.lab.etcdctl("dh1", "member", "remove", learner)
         self.wait("the job has ended", lambda: self.job(job)["state"] != "running")
         self.assertEqual(self.job(job)["state"], "succeeded", self.job(job))
@@ -494,7 +494,7 @@ class DoctorOldest(DoctorCase):
         finally:
             self.lab.exec("dh3", ["sh", "-c", "mv /var/lib/etcd/away /var/lib/etcd/dh && systemctl start dh-etcd"])
             self.lab.wait_healthy(3)
-        self.assertIn("neither its data nor etcd", found["phantom-voter"]["evidence"])
+        self.assertIn("neither its data nor a running etcd", found["phantom-voter"]["evidence"])
         self.assertEqual(self.examine(expect=SUCCEEDED), {})
 
     def test_b_mixed_versions(self):

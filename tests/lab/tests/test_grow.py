@@ -235,7 +235,7 @@ class GrowUnhealthyLeader(LabCase):
         output = self.add(address(4))
         cut.done()
         fixed.done()
-        self.assertIn("takes a member for lost that is not", output)
+        self.assertIn("wrongly considers a member lost", output)
         self.assert_voters(4)
         self.assert_nothing_left()
 

@@ -121,7 +121,7 @@ class ClosedUsers(HardenedCase):
         self.assertEqual(self.ask(f"DH_ADMIN_USER=daemon; cp {SITE}/open /dev/shm/loot", 0o600), "daemon")
         self.assertEqual(self.sh("dh1", "ls /dev/shm"), "")
         said = self.ask(f"DH_ADMIN_USER=$(cat {SITE}/open)")
-        self.assertIn("is not known on this host", said)
+        self.assertIn("does not exist on this host", said)
         self.assertNotIn(SECRET, said)
 
     def test_true_causes(self):
@@ -132,13 +132,13 @@ class ClosedUsers(HardenedCase):
         self.sh("dh1", "chmod o+r /var/lib/site.sh")
         self.assertEqual(self.answer(), "daemon")
         self.assertEqual(self.ask("DH_ADMIN_USER=daemon; test -f /etc/shadow"), "daemon")
-        self.assertIn("sets no DH_ADMIN_USER that is the name of a user", self.ask("echo broken >&2; exit 1"))
+        self.assertIn("does not set DH_ADMIN_USER to a valid user name", self.ask("echo broken >&2; exit 1"))
 
         before = self.private_units()
         self.lab.write("dh1", USERS, "DH_ADMIN_USER=daemon\n", 0o600)
         self.sh("dh1", f"chown irisadmin: {USERS}")
         said = self.answer()
-        self.assertIn(f"reading {USERS} takes root's rights", said)
+        self.assertIn(f"only root can read {USERS}", said)
         self.assertIn("belongs to the user", said)
         self.assertEqual(self.private_units(), before)
 

@@ -61,7 +61,7 @@ class Hints(LabCase):
             self.addCleanup(self.lab.exec, "dh1", ["mv", "/root/" + path.split("/")[-1], path])
             self.lab.exec("dh1", ["rm", path])
         self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", MADE_KEY, MADE_KEY + ".pub"])
-        self.type(self.hint("Permission denied", "this host has no key", "authorized_keys there", hosts=2))
+        self.type(self.hint("Permission denied", "this host has no ssh key", "authorized_keys on that host", hosts=2))
         for host in ("dh2", "dh3"):
             self.lab.exec(host, ["cp", "-a", ALLOWED, "/root/allowed"])
             self.addCleanup(self.lab.exec, host, ["mv", "/root/allowed", ALLOWED])
@@ -70,7 +70,7 @@ class Hints(LabCase):
 
     def test_key_not_allowed_there(self):
         self.moved("dh3", ALLOWED)
-        command = self.hint("Permission denied", "does not have our public key")
+        command = self.hint("Permission denied", "public key is not in the user's authorized_keys")
         self.assertIn("Permission denied", self.type(command))
 
     def test_sshd_keeps_the_user_out(self):
@@ -87,7 +87,7 @@ class Hints(LabCase):
             self.lab.exec(host, ["install", "-D", "-m", "644", ALLOWED, "/home/deploy/.ssh/authorized_keys"])
         self.lab.write("dh1", CONF, "[ssh]\nUser=deploy\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
-        commands = re.findall(r"run there: (usermod [\w -]+)", self.dhetcd("plan", address(3)).stderr)
+        commands = re.findall(r"on that host, run: (usermod [\w -]+)", self.dhetcd("plan", address(3)).stderr)
         self.assertEqual(commands, ["usermod -aG dhetcd-ssh deploy"] * 2)
         for host, command in zip(("dh2", "dh3"), commands):
             self.type(command, host=host)
@@ -99,28 +99,28 @@ class Hints(LabCase):
         self.addCleanup(self.lab.exec, "dh3", [
             "sh", "-c", f"rm {broken}; systemctl daemon-reload; systemctl reset-failed; systemctl restart dhetcdd"])
         self.lab.exec("dh3", ["sh", "-c", "systemctl stop dhetcdd; systemctl daemon-reload"])
-        self.assertIn("Failed to start", self.type(self.hint("see there: journalctl -u dhetcdd") + " --no-pager", host="dh3"))
+        self.assertIn("Failed to start", self.type(self.hint("on that host, see: journalctl -u dhetcdd") + " --no-pager", host="dh3"))
 
     def test_host_key_not_known(self):
         known = self.lab.read("dh1", KNOWN)
         self.addCleanup(self.lab.write, "dh1", KNOWN, known)
         self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", PINNED])
         self.lab.write("dh1", KNOWN, "".join(x for x in known.splitlines(True) if address(3) not in x))
-        self.type(self.hint("its host key is not known"), answer="yes\n")
+        self.type(self.hint("its ssh host key is unknown"), answer="yes\n")
         self.assert_fixed()
 
         # The host is installed again, and has another key.
         self.lab.exec("dh3", ["sh", "-c", "cd /etc/ssh; mkdir /root/keys; cp -a ssh_host_* /root/keys; rm ssh_host_*; ssh-keygen -A"])
         self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", "mv /root/keys/* /etc/ssh; systemctl restart ssh"])
         self.lab.exec("dh3", ["systemctl", "restart", "ssh"])
-        trust = self.hint("its host key is another one than is known")
+        trust = self.hint("its ssh host key has changed")
         self.type(self.command(self.type(trust)).strip())
         self.type(trust, answer="yes\n")
         self.assert_fixed()
 
     def test_unit_masked(self):
         self.lab.exec("dh3", ["systemctl", "mask", "dh-etcd"])
-        self.type(self.hint("is masked there"), host="dh3")
+        self.type(self.hint("is masked and cannot be started"), host="dh3")
         self.assert_fixed()
 
     def test_member_stopped(self):

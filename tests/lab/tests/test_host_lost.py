@@ -10,9 +10,8 @@ from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, Rea
 STEPS = ("lock", "backup", "generate", "unpack", "trust-new-ca", "add-learner", "start", "sync", "promote", "add-learner-2",
          "start-2", "sync-2", "promote-2", "finish", "verify", "unlock")
 COMMAND = r"(dhetcd (?:recover|remove|rescue)(?: (?:--[a-z][-a-z]*(?:=[0-9.]+[0-9])?|[0-9a-f]{8}\b|[0-9.]+[0-9]))+)"
-FOR_GOOD = re.compile(f"never comes back(?:, run on [0-9.]+)?: {COMMAND}|{COMMAND} # where that host never comes back")
+FOR_GOOD = re.compile(f"permanently lost(?:, run on [0-9.]+)?: {COMMAND}|{COMMAND} # if that host is permanently lost")
 ADVICE = re.compile(COMMAND)
-AFTER_RESCUE = re.compile(r"(\S+) must not come back .* there: (.*); then here: (dhetcd add .*)")
 
 
 def each_phase(*hosts, steps=STEPS):
@@ -72,13 +71,6 @@ class LostCase(RealHostCase):
             typed.append(command)
             said = self.type(at, command)
             print(f"{host}: {command}\n{said}")
-            for other, there, here in AFTER_RESCUE.findall(said):
-                name = f"dh{int(other.split('.')[-1]) - 148}"
-                if name != host:
-                    refused = self.dhetcd("add", other, host=at)
-                    self.assertEqual(refused.returncode, REFUSED, refused.stdout)
-                    self.type(name, there)
-                    print(self.type(at, here.strip()))
         self.fail(f"{address(int(host[2:]))} is still missed after {typed}: {said}")
 
     @staticmethod

@@ -36,7 +36,7 @@ class InstallerCase(LabCase):
     def cancel(self, job):
         done = self.dhetcd("cancel", job)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("what an installer has done stays", done.stdout)
+        self.assertIn("Changes by the installer stay", done.stdout)
         self.wait("it has ended", lambda: self.job(job)["state"] != "running", 240)
         self.assertNotIn("activating", self.units(f"dhetcd-installer-{job}-*"))
 
@@ -90,7 +90,7 @@ class Install(InstallerCase):
                  (cnf(1), ("remove", at, address(2)), REFUSED, "not one of its nodes"),
                  (cnf(1), ("remove", at, "dh1"), REFUSED, "no node"), (cnf(1), ("remove", at), USAGE, "form"),
                  (cnf(1), ("add", at, f"--installer-dir={DIR}", address(2)), USAGE, "exclude"),
-                 (cnf(1), ("add", at + ".not", address(2)), REFUSED, "not there"),
+                 (cnf(1), ("add", at + ".not", address(2)), REFUSED, "does not exist"),
                  (cnf(1), ("add", "--file=/etc", address(2)), REFUSED, "cannot be read"),
                  (cnf(1), ("frob",), USAGE, "form"), (cnf(1), (), USAGE, "few"),
                  (cnf(1), ("show", at, "x"), USAGE, "form")]
@@ -152,7 +152,7 @@ class Install(InstallerCase):
             self.assertEqual(self.lab.host("dh1").path(CNF).read_bytes().decode(), plain)
         self.install()
         self.lab.exec("dh1", ["mv", f"{DIR}/master_install.sh", "/root"])
-        typed(cnf(1), f"{DIR}/master_install.sh is not there", expect=0)
+        typed(cnf(1), f"{DIR}/master_install.sh does not exist", expect=0)
         self.install()
 
     def test_2_install(self):
@@ -170,7 +170,7 @@ class Install(InstallerCase):
         self.assertIn("as the vendor's page expects", said)
         self.assertRegex(said, f"Left to do: .*: dhetcd add {address(2)} {address(3)}\n.*Left to do: .*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
-        said = self.ends("failed", "are no members", f"dhetcd add {address(2)} {address(3)}", argv=())  # the same, but not asked for
+        said = self.ends("failed", "are not members", f"dhetcd add {address(2)} {address(3)}", argv=())  # the same, but not asked for
         self.assertIn("FAILED: etcd_configure.sh.setup_check", said)
 
         self.lab.break_script("dh1", "master_install", "fail")
@@ -183,7 +183,7 @@ class Install(InstallerCase):
         self.assertNotIn("broken for a test", job["text"], "everybody may read it")
         self.lab.break_script("dh1", "master_install", "hang")
         self.lab.write("dh1", CONF, "[install]\nTimeoutSec=2\n")
-        self.ends("failed", "had not ended after")
+        self.ends("failed", "timed out after")
         self.lab.fix("dh1", "master_install")
         self.lab.exec("dh1", ["rm", CONF])
         self.lab.exec("dh1", ["cp", "-a", INSTALLED, CNF])
@@ -232,7 +232,7 @@ class Install(InstallerCase):
         self.lab.write("dh1", CONF, "[install]\nTimeoutSec=2\n")
         script = f"{DIR}/master_install.sh"
         try:
-            for mode, says in (("fail", "failed (exit status 3)"), ("hang", "had not ended after"),
+            for mode, says in (("fail", "failed (exit status 3)"), ("hang", "timed out after"),
                                ("stderr", "failed (exit status 1)")):
                 with self.subTest(mode=mode):
                     self.lab.write("dh1", CNF, cnf(1, generated=False))
@@ -240,7 +240,7 @@ class Install(InstallerCase):
                     said = self.ends("failed", says)
                     self.assertEqual("master_install.sh runs" in said, mode == "stderr")
             self.lab.exec("dh1", ["mv", script, script + ".away"])
-            self.ends("failed", f"the jar did not make {script}", argv=())
+            self.ends("failed", f"the jar did not generate {script}", argv=())
         finally:
             self.lab.fix("dh1")
             self.lab.exec("dh1", ["sh", "-c", f"rm {CONF}; [ ! -e {script}.away ] || mv {script}.away {script}"])
@@ -291,7 +291,7 @@ class Install(InstallerCase):
     def test_2_install_refused(self):
         """Nothing is run from a folder that others can change, nor for who may not."""
         for command, says in ((["chmod", "go+w", DIR], "chmod go-w"), (["chown", "irisadmin", CNF], "chown 0"),
-                              (["mv", CNF, CNF + ".away"], "not there")):
+                              (["mv", CNF, CNF + ".away"], "does not exist")):
             with self.subTest(command=command):
                 self.lab.exec("dh1", command)
                 try:
@@ -407,7 +407,7 @@ class GrowWhole(InstallerCase):
         self.lab.fix("dh1")
         said = self.grow(address(2), address(3))
         self.assertNotIn("+DH_NODE", said)
-        self.assertIn("the nodes are members of the cluster already", said)
+        self.assertIn("the nodes are already members of the cluster", said)
         self.assertIn("no member was added", self.newest_job()["text"])
         self.assertIn("Installation complete", said)
         self.assertEqual(self.lab.read("dh1", CNF), self.lab.read("dh1", INSTALLED))

@@ -20,7 +20,7 @@ class Names(LabCase):
                       input=f"{address(3)} query-2.example.test\n{address(2)} both\n{address(3)} both\n")
         self.assertIn(f"DH2 is {address(2)}.", self.plan("DH2"))
         self.assertIn(f"dhetcd add {address(2)}", self.plan(f"::FFFF:{address(2)}"))
-        for word, why in (("both", f"is ambiguous: it stands for {address(2)}, {address(3)}"),
+        for word, why in (("both", f"is ambiguous: it resolves to {address(2)}, {address(3)}"),
                           ("nowhere.test", "cannot be resolved"), ("localhost", "only to a loopback"),
                           ("176161174", "not a valid IP address or host name"), ("10.128.1.0150", "not an IP address"),
                           ("dh1", "this host's own address")):

@@ -225,7 +225,7 @@ class Paths(EditedHostCase):
         """Somebody has changed data-dir and not restarted etcd, which a job would do: it would have none of its data."""
         text = self.lab.read("dh1", CONFIG)
         self.sh("dh1", f"sed -i 's|^data-dir:.*|data-dir: /data/etcd|' {CONFIG}; install -d -o etcd /data/etcd")
-        self.refuse_plan("/data/etcd", "etcd runs, but not on")
+        self.refuse_plan("/data/etcd", "etcd is running, but not on")
         self.lab.write("dh1", CONFIG, text)
         self.plan()
         self.check_writes()
@@ -514,10 +514,10 @@ class NewHost(HostCase):
         with self.subTest("a proxy in a drop-in of a unit that is not there yet"):
             path = "/etc/systemd/system/dh-etcd.service.d/proxy.conf"
             self.set_proxy('"https_proxy=http://10.128.1.90:3128"', path=path, text="[Service]\nEnvironment=A=b {}\n")
-            self.refuse_plan("HTTPS_PROXY is set there")
+            self.refuse_plan("HTTPS_PROXY is set")
             self.lab.write("dh2", "/etc/default/proxy", "# of the company\nHTTPS_PROXY='http://10.128.1.90:3128'\n")
             self.set_proxy(path=path, text="[Service]\nEnvironmentFile=-/etc/default/proxy\n")
-            self.refuse_plan("HTTPS_PROXY is set there")
+            self.refuse_plan("HTTPS_PROXY is set")
             self.lab.exec("dh2", ["rm", path])
             self.plan()
         with self.subTest("nothing can be made in the folder that the configuration is to come to"):
@@ -534,7 +534,7 @@ class NewHost(HostCase):
         """It is refused where it would stand between members, and does no harm where it does not."""
         proxy = "HTTPS_PROXY=http://user:secret@10.128.1.90:3128"
         self.set_proxy(proxy)
-        said = self.refuse_plan("HTTPS_PROXY is set there", f"NO_PROXY does not name {address(1)}")
+        said = self.refuse_plan("HTTPS_PROXY is set", f"NO_PROXY does not name {address(1)}")
         self.assertNotIn("secret", said)
         self.set_proxy(proxy, "NO_PROXY=localhost,10.128.0.0/16")
         self.add_and_check()

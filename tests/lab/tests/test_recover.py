@@ -148,7 +148,7 @@ class Recover(RecoverCase):
         self.check_rolled_back()
         job, says = self.newest_job()["job"], self.lab.exec("dh1", [
             "journalctl", "--no-pager", "-b-1", "-o", "cat", "-u", "dhetcd-add@*"]).stdout
-        self.assertIn(f"This host is shutting down; its next boot goes on with job {job}.", says)
+        self.assertIn(f"This host is shutting down; job {job} continues after the next boot.", says)
 
     # A member loses its power while a script has written all that it writes: nothing of the member has changed.
     def test_2_member_off_while_a_script_writes(self):
@@ -261,7 +261,7 @@ class Recover(RecoverCase):
         output = self.add(address(3), expect=STUCK)
         cut.done()
         job = self.newest_job()["job"]
-        for words in ("every 5 minutes by dhetcd-recover.timer", f"dhetcd recover {job}", *advice):
+        for words in ("dhetcd-recover.timer retries every 5 minutes", f"dhetcd recover {job}", *advice):
             self.assertIn(words, output)
         self.check_quiet(job)
         self.assertEqual(self.notified(job), ["stuck"])
@@ -292,7 +292,7 @@ class Recover(RecoverCase):
         output = self.add(address(3), expect=expect)
         self.lab.fix(NEW, script)
         changed.done()
-        self.assertIn("user or password is wrong", output)
+        self.assertIn("user name or password is wrong", output)
         return output, lambda: change(old, password="another")
 
     def test_5_password_changed_in_unpack(self):
@@ -443,7 +443,7 @@ class HostGone(RecoverCase):
         said, job = self.add_and_cut(3, "run.unpack.after-intent", "dh4", STUCK)
         command = re.search(r"dhetcd recover --without=\S+ [0-9a-f]{8}", said)
         self.assertTrue(command, said)
-        for wrong, why in ((address(2), "answers, and is not left out"), ("192.0.2.1", "is no other host of job")):
+        for wrong, why in ((address(2), "answers, and is not left out"), ("192.0.2.1", "is not a remote host of job")):
             done = self.dhetcd("recover", f"--without={wrong}", job)
             self.assertEqual(done.returncode, STUCK, done.stdout + done.stderr)
             self.assertIn(why, done.stdout + done.stderr)

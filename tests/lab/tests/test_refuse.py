@@ -113,10 +113,10 @@ class Refuse(LabCase):
                 self.refused("--", text, says=[text])
 
     def test_member_already(self):
-        self.refused(address(2), address(3), says=[f"{address(2)} is a member of the cluster already"])
+        self.refused(address(2), address(3), says=[f"{address(2)} is already a member of the cluster"])
         done = self.dhetcd("add", address(2))  # it is what was asked for
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("the nodes are members of the cluster already", done.stdout)
+        self.assertIn("the nodes are already members of the cluster", done.stdout)
         job = self.newest_job()
         self.assertEqual(job["text"], f"{address(2)}: already in the etcd cluster; nothing was changed")
         self.assertEqual(self.dhetcd("rollback", "--yes", job["job"]).returncode, REFUSED)
@@ -124,13 +124,13 @@ class Refuse(LabCase):
 
     def test_own_address(self):
         self.refused(address(1), says=[
-            f"{address(1)} is this host's own address; run this on another host that is in the cluster already"])
+            f"{address(1)} is this host's own address; run the command on a host that is already in the cluster"])
 
     def test_twice(self):
         self.refused(address(3), address(3), says=[f"{address(3)} is named twice"])
 
     def test_unreachable(self):
-        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host (see whether it is up, and whether it lets us in; "
+        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host (check that the host is up and accepts the login; "
                                           "try: ssh -i /etc/dhetcd/ssh/id_ed25519"])
 
     def test_no_dhetcd_there(self):
@@ -140,7 +140,7 @@ class Refuse(LabCase):
         self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"], check=False)
         self.reload("dh3")
         try:
-            self.refused(address(3), says=[f"{address(3)}: there is no dhetcdd; install dhetcd there"])
+            self.refused(address(3), says=[f"{address(3)}: dhetcdd was not found; install dhetcd on that host"])
         finally:
             for f in files:
                 self.lab.exec("dh3", ["mv", f + ".away", f])
@@ -165,7 +165,7 @@ class Refuse(LabCase):
         self.add_foreign_learner()
         try:
             output = self.add(address(3), expect=REFUSED)
-            self.assertIn("learner already", output)
+            self.assertIn("is already a learner", output)
         finally:
             self.remove_learner()
         self.assert_unchanged(self.before, self.list_before)
@@ -179,11 +179,11 @@ class Refuse(LabCase):
 
     def test_root_client_missing(self):
         self.moved("dh1", "/etc/sysconfig/deephaven/etcd/client/root", address(3), says=[
-            "this host has no etcd root client: /etc/sysconfig/deephaven/etcd/client/root is not there. Start the job on a host"])
+            "this host has no etcd root client: /etc/sysconfig/deephaven/etcd/client/root does not exist. Start the job on a host"])
 
     def test_vendor_scripts_missing(self):
         self.moved("dh3", "/usr/illumon/latest/install/config_packager.sh", address(3),
-                   says=[f"{address(3)}: the vendor's config_packager.sh is not there. Run the installer first"])
+                   says=[f"{address(3)}: the vendor's config_packager.sh does not exist. Run the installer first"])
 
     @contextlib.contextmanager
     def edited(self, host, path, edit):
@@ -215,7 +215,7 @@ class Refuse(LabCase):
 
     def test_wrong_password(self):
         with self.edited("dh1", "/etc/sysconfig/deephaven/etcd/client/root/password", lambda b: b"not-the-password\n"):
-            self.refused_with(address(3), says=["user or password is wrong"])
+            self.refused_with(address(3), says=["user name or password is wrong"])
 
     def test_other_version(self):
         version = self.dhetcd("--version").stdout.split()[1]
@@ -233,8 +233,8 @@ class Refuse(LabCase):
                 table = f"table inet firewall {{ chain one {{ type filter hook {chain} priority 0;\n{rule}\n}}\n}}\n"
                 self.lab.exec(host, ["nft", "-f", "-"], input=table)
                 try:
-                    self.refused(address(3), says=[f"{address(to)}: port {port} cannot be reached from {address(where)} ({why}), "
-                                                   "so etcd could not either. Open it in the firewalls between the two"])
+                    self.refused(address(3), says=[f"{address(to)}: port {port} is unreachable from {address(where)} ({why}), "
+                                                   "so etcd could not connect either. Open it in the firewalls between the two"])
                 finally:
                     self.lab.exec(host, ["nft", "delete", "table", "inet", "firewall"])
 
@@ -260,7 +260,7 @@ class Refuse(LabCase):
 
     def test_no_space_for_the_snapshot(self):
         state = "/var/lib/dhetcd"
-        self.short_of_space("dh1", state, "mode=0700", [f"this host: {state} has 3", "MiB are needed for etcd's snapshot", f"df -h {state}"])
+        self.short_of_space("dh1", state, "mode=0700", [f"this host: {state} has 3", "MiB free, and the backup needs", f"df -h {state}"])
 
     def test_no_space_for_data_on_the_new_host(self):
         """/var/lib/etcd is there, and nothing in it."""
@@ -268,7 +268,7 @@ class Refuse(LabCase):
 
     def test_require_odd(self):
         self.refused(address(3), address(4), says=["the job would leave 4 members, and require-odd is set. Add one node more, "
-                                                   "or one less, in one job"], options=["--require-odd"])
+                                                   "one node more or one node fewer"], options=["--require-odd"])
 
 
 if __name__ == "__main__":

@@ -81,7 +81,7 @@ class Rehearse(RehearseCase):
         self.addCleanup(self.sh, "dh3", "systemctl unmask --runtime dh-etcd")
         with self.filtered("dh2", "input", "iif != lo tcp dport 2380 reject"):
             said = self.rehearse(address(2), address(3), expect=REFUSED)
-        for words in (f"{address(2)}: port 2380 cannot be reached", "systemctl unmask --runtime",
+        for words in (f"{address(2)}: port 2380 is unreachable", "systemctl unmask --runtime",
                       'script "unpackage-server" failed', "Not tried: enable_dh_etcd_systemd.sh", "problems"):
             self.assertIn(words, said)
 
@@ -160,7 +160,7 @@ class Verdicts(RehearseCase):
                          {"half-fail": "status 3", "half": "without an error"})
         self.lab.fix("dh2")
         self.lab.break_script("dh2", "config_packager.unpackage-client", "half")
-        self.same_verdict(address(2), expect=ROLLED_BACK, words="password is not the one of the package")
+        self.same_verdict(address(2), expect=ROLLED_BACK, words="password is from the file in the package")
 
     def test_enable(self):
         self.with_broken("dh2", "enable_dh_etcd_systemd", {"fail": "status 3", "half": "not active",

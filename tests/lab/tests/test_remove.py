@@ -77,7 +77,7 @@ class Remove(LabCase):
         config = self.lab.exec("dh3", ["readlink", "-f", "/etc/etcd/dh/latest/config.yaml"]).stdout.strip()
         self.lab.exec("dh3", ["mv", config, "/root/config.yaml"])
         said = self.remove(3)
-        self.assertIn("data were not moved aside", said)
+        self.assertIn("data was not moved aside", said)
         self.assert_voters(2)
         self.assert_nothing_left()
         self.lab.exec("dh3", ["mv", "/root/config.yaml", config])
@@ -88,7 +88,7 @@ class Remove(LabCase):
         off = At(self, "forward.finish.before-intent", lambda: self.lab.cut_power("dh3"))
         said = self.remove(3)
         off.done()
-        self.assertIn("should it return, it is brought to the same end", said)
+        self.assertIn("If the host returns, it is updated to the job's outcome", said)
         self.assert_voters(2)
         self.lab.boot("dh3")
         self.assertEqual(self.dhetcd("recover", "--all").returncode, SUCCEEDED)
@@ -98,7 +98,7 @@ class Remove(LabCase):
 
     def test_4_refused(self):
         before, list_before = states(self.lab), members(self.lab)
-        for argv, says in (([address(2)], "Use --yes"), (["--yes", address(4)], "is no member of the cluster"),
+        for argv, says in (([address(2)], "Use --yes"), (["--yes", address(4)], "is not a member of the cluster"),
                            (["--yes", address(1)], "this host's own address"), (["--yes", "dh 2"], "is not an IP address")):
             with self.subTest(argv=argv):
                 done = self.dhetcd("remove", *argv)
@@ -179,7 +179,7 @@ class Replace(LabCase):
         finally:
             self.lab.fix("dh3", "enable_dh_etcd_systemd")
         self.lab.check_clients("dh1", "dh4")
-        self.assertIn("and no new one added", said)
+        self.assertIn("but no new one was added", said)
         self.assertEqual(self.addresses(), {address(1), address(4)})
         self.lab.boot("dh5")
         after = states(self.lab)
@@ -187,7 +187,7 @@ class Replace(LabCase):
 
     def test_5_refused(self):
         list_before = members(self.lab)
-        for old, new, says in (("10.128.1.98", "10.128.1.99", "is no member of the cluster"),
+        for old, new, says in (("10.128.1.98", "10.128.1.99", "is not a member of the cluster"),
                                (address(1), address(3), "this host's own address"), ("dh 2", address(3), "is not an IP address")):
             with self.subTest(old=old):
                 done = self.dhetcd("replace", "--yes", old, new)
@@ -260,7 +260,7 @@ class ReplaceDead(LabCase):
         self.disarm()
         done = self.dhetcd("watch", job)
         self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
-        self.assertIn(f"{address(5)} was dead, and runs again", self.job(job)["text"])
+        self.assertIn(f"{address(5)} was dead, but is running again", self.job(job)["text"])
         self.assert_unchanged(before, list_before)
 
     def test_2_alive_but_not_for_this_host(self):

@@ -233,7 +233,7 @@ class RenewShapes(Renewing, OwnLabCase):
 
     def test_same_certificates(self):
         self.up(1, 1, ca="same", tls="self-signed")
-        self.assertIn("has used its old client certificate or CA again", self.renew(expect=REFUSED)[0])
+        self.assertIn("has reused its old client certificate or CA", self.renew(expect=REFUSED)[0])
 
     def test_new_authority(self):
         self.up(1, 1, authority="new")
@@ -262,7 +262,7 @@ class RenewTakeover(Renewing, LabCase):
         self.lab.cut_power("dh1")
 
         done = self.dhetcd("recover", "--takeover", job, host="dh2")
-        self.assertRegex(done.stdout + done.stderr, f"but a check fails since: member {address(1)}")
+        self.assertRegex(done.stdout + done.stderr, f"but a check now fails: member {address(1)}")
         self.assertNotEqual(self.lab.read("dh3", f"{SSL}/peer.crt"), expired)
         self.lab.check_clients("dh2", "dh3")
 

@@ -50,7 +50,7 @@ class Request(LabCase):
         finally:
             self.lab.fix("dh1", "master_install")
         self.assertIn("as the vendor's page expects", said)
-        self.assertIn("the window is over", said)
+        self.assertIn("the window has ended", said)
         self.assert_unchanged(self.before, self.list_before)
 
     def test_2_grow_does_not_wait(self):
@@ -86,7 +86,7 @@ class Request(LabCase):
     def test_3_scheduled_window_is_over(self):
         self.assertEqual(self.due("--until", clock(-2)), REFUSED)
         missed = self.lab.exec("dh1", ["journalctl", "-o", "cat", "MESSAGE_ID=b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35"]).stdout
-        self.assertIn("its window is over", missed)
+        self.assertIn("its window has ended", missed)
         self.assertEqual(set(self.job_files("dh1")), self.jobs)
         self.assert_unchanged(self.before, self.list_before)
 

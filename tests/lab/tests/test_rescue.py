@@ -26,7 +26,7 @@ class RescueCase(LabCase):
     def rescued_by(self, output):
         """It is one healthy voter, its configuration says so, and nothing is left."""
         self.assert_voters(1)
-        self.assertIn(f"{address(2)} must not come back with its old data", output)
+        self.assertIn(f"{address(2)} must not rejoin with its old data", output)
         text = self.lab.read("dh1", CONFIG)
         self.assertIn(f"initial-cluster: etcd-1=https://{address(1)}:2380\n", text)
         self.assertNotIn("force-new-cluster", text)
@@ -35,7 +35,7 @@ class RescueCase(LabCase):
         self.assertEqual((job["kind"], job["state"]), ("rescue", "succeeded"))
         kept = [p.name for p in self.lab.host("dh1").path("/var/lib/etcd/dh").iterdir()]
         self.assertTrue([n for n in kept if f"dhetcd-{job['job']}" in n], kept)
-        self.assertNotIn("is not complete", output)
+        self.assertNotIn("is incomplete", output)
         self.assertIn("from the etcd nodes of cluster.cnf", output)
         self.assertRegex(output, "Left to do: .*Deephaven.* restart")
         self.lab.check_clients("dh1", complete=True)
@@ -93,7 +93,7 @@ class Rescue(RescueCase):
         self.assertIn("2 of 2 members answer", output)
         self.assertEqual(self.files(), before)
         self.assertIn("neither a job", self.rescue("--from-snapshot=x", expect=REFUSED))
-        self.assertIn("not known here", self.rescue("0badcafe", expect=REFUSED))
+        self.assertIn("unknown on this", self.rescue("0badcafe", expect=REFUSED))
         self.lab.exec("dh1", ["rm", "-f", "/tmp/none"])
         self.assertIn("No such file", self.rescue("--from-snapshot=/tmp/none", expect=REFUSED))
 
@@ -192,13 +192,13 @@ class Rescue(RescueCase):
         stuck = self.newest_job()
         for text in (output, stuck["text"]):
             self.assertIn("The quorum is lost: 1 of 2 members answer", text)
-            self.assertIn(f"Bring {address(2)} back (boot it; there: systemctl start dh-etcd.service)", text)
+            self.assertIn(f"Bring {address(2)} back (boot the host, then: systemctl start dh-etcd.service)", text)
             self.assertIn(f"run on {address(1)}: dhetcd rescue {stuck['job']}", text)
 
         self.assertIn(f'run "dhetcd rescue {stuck["job"]}"', self.rescue(YES, expect=REFUSED))
         self.rescued_by(self.rescue(YES, stuck["job"]))
         self.assertEqual(self.job(stuck["job"])["state"], "rescued")
-        self.assertIn("nothing to recover", self.dhetcd("recover", stuck["job"]).stderr)
+        self.assertIn("nothing left to recover", self.dhetcd("recover", stuck["job"]).stderr)
         self.bring_dh2_back()
         self.assert_nothing_left()
 
@@ -236,7 +236,7 @@ class Rescue(RescueCase):
                 "dh1", ["systemctl", "is-active", "dh-etcd"], check=False).stdout == "activating\n")
             self.lab.cut_power("dh1")
             self.lab.boot("dh1", wait=False)
-            self.wait("it is tried again", lambda: any("tried again" in str(e["MESSAGE"]) for e in self.journal(job)),
+            self.wait("it is tried again", lambda: any("retried" in str(e["MESSAGE"]) for e in self.journal(job)),
                       120)
         finally:
             self.lab.exec("dh1", ["mv", "/usr/bin/etcd.away", "/usr/bin/etcd"])
@@ -257,7 +257,7 @@ class Rescue(RescueCase):
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
         self.lab.write("dh1", password, "wrong\n", 0o600)
         try:
-            self.assertIn("from here it only goes forward", self.rescue(YES, expect=STUCK))
+            self.assertIn("the job has passed its point of no return", self.rescue(YES, expect=STUCK))
             job = self.newest_job()["job"]
             self.lab.etcdctl("dh1", "put", "/while", "it was stuck", password=right.strip())
             asked = ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]
@@ -397,11 +397,11 @@ class RescueSecond(RescueCase):
     def test_rescue(self):
         self.key("/before", "the rescue")
         self.lab.cut_power("dh1")
-        self.assertIn("this host is no member", self.rescue_on("dh3", REFUSED))
+        self.assertIn("this host is not a member", self.rescue_on("dh3", REFUSED))
         self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])  # then config.yaml says who the members are
         data = next(p for p in self.lab.host("dh2").path("/var/lib/etcd/dh").iterdir())
         data.rename(data.with_suffix(".away"))
-        self.assertIn("What is left is a snapshot", self.rescue_on("dh2", REFUSED))
+        self.assertIn("Only a backup can help", self.rescue_on("dh2", REFUSED))
         data.with_suffix(".away").rename(data)
         self.rescue_on("dh2", SUCCEEDED)
         self.assert_voters(1)
@@ -466,7 +466,7 @@ class RescueProgram(RescueCase):
         before, started = self.files(), self.etcd_started("dh1")
         self.lab.exec("dh1", ["mv", "/usr/bin/etcdctl", "/root"])
         said = self.rescue(YES, f"--from-snapshot={backup}", expect=REFUSED)
-        self.assertIn("/usr/bin/etcdutl is of etcd 3.5, and this host has etcd 3.4", said)
+        self.assertIn("/usr/bin/etcdutl is from etcd 3.5, but this host has etcd 3.4", said)
         self.assertEqual((self.files(), self.etcd_started("dh1")), (before, started))
 
         self.lab.exec("dh1", ["mv", "/root/etcdctl", "/usr/bin"])

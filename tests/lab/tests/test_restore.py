@@ -121,7 +121,7 @@ class Restore(RestoreCase):
             self.assertEqual(fingerprint.undone(state, now[name]), [], name)
 
         event = At(self, "run.restore-decide.after-commit", lambda: self.lab.cut_power("dh3"))
-        self.assertIn(f"started on return: {address(3)}", self.restore(backup))
+        self.assertIn(f"started on their return: {address(3)}", self.restore(backup))
         event.done()
         self.assertEqual(self.value("/since"), "")
         self.lab.boot("dh3")
@@ -255,7 +255,7 @@ class Export(RestoreCase):
         script = ("systemctl disable --now dh-etcd; rm -r /etc/etcd/dh /var/lib/etcd/dh /etc/sysconfig/deephaven/etcd "
                   "/etc/systemd/system/dh-etcd.service; systemctl daemon-reload")
         self.lab.all(lambda h: h.exec(["sh", "-c", script]))
-        self.assertIn("has none to give it", self.restore("/root/db", expect=REFUSED))
+        self.assertIn("contains none", self.restore("/root/db", expect=REFUSED))
         self.assertIn("gets the backup's", self.restore(self.ARCHIVE))
         self.assert_restored(2)
         self.assertEqual(self.value("/precious", "dh2"), "data")
@@ -269,7 +269,7 @@ class Export(RestoreCase):
             self.lab.write("dh1", name, data, 0o600)
 
         started = self.etcd_started("dh1")
-        self.assertIn("does not log in to the data", self.restore("/root/db", expect=REFUSED))
+        self.assertIn("does not accept the root client's password", self.restore("/root/db", expect=REFUSED))
         self.assertEqual(self.etcd_started("dh1"), started)
         self.assertIn("get the passwords of the backup", self.restore(self.ARCHIVE))
         self.assert_restored(2)
@@ -306,7 +306,7 @@ class RestoreOldest(RestoreCase):
         self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
         output = self.restore(backup)
         self.assertIn(self.words, output)
-        self.assertIn("No quorum answers", output)
+        self.assertIn("The cluster has no quorum", output)
         self.assert_restored(2)
 
 

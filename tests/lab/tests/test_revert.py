@@ -76,7 +76,7 @@ class Revert:
         print(f"\n3 → 1, rolled back: {writer.check(expect_writes=20)}")
         again = self.dhetcd("rollback", "--yes", job)
         self.assertEqual(again.returncode, REFUSED)
-        self.assertIn("nothing of it is left", again.stderr)
+        self.assertIn("there is nothing to roll back", again.stderr)
 
     # What somebody has changed since keeps their change, and is reported.
     def test_forced(self):
@@ -89,7 +89,7 @@ class Revert:
         done = self.dhetcd("rollback", "--yes", "--force", job)
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         self.assertEqual(self.lab.read("dh1", path), changed)
-        self.assertTrue([e for e in self.journal(job) if "config.yaml was changed by somebody else meanwhile" in e["MESSAGE"]])
+        self.assertTrue([e for e in self.journal(job) if "config.yaml was changed by somebody else during the job" in e["MESSAGE"]])
         self.lab.exec("dh1", ["cp", "-a", "/root/config.yaml", path])
         self.assert_as_before()
 
@@ -181,10 +181,10 @@ class RevertFaults(LabCase):
         # No other job is begun meanwhile: it would wait for the hosts that this one holds.
         refused = self.dhetcd("add", "10.128.1.77")
         self.assertEqual(refused.returncode, REFUSED)
-        self.assertIn(f"end it first: dhetcd recover {job}", refused.stdout + refused.stderr)
+        self.assertIn(f"recover it first: dhetcd recover {job}", refused.stdout + refused.stderr)
         refused = self.dhetcd("rollback", "--yes", job)
         self.assertEqual(refused.returncode, REFUSED)
-        self.assertIn(f"is stuck; end it first: dhetcd recover {job}", refused.stderr)
+        self.assertIn(f"is stuck; recover it first: dhetcd recover {job}", refused.stderr)
         # The timer tries it for a short while alone, and not as what was asked for at first.
         begun = self.tries(job, "Rolling back")
         self.assertTrue(begun)

@@ -83,7 +83,7 @@ class Rights(LabCase):
         pid = self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "MainPID", "dhetcdd"]).stdout
         for n in range(120, 132):
             done = self.call("Manager", "GetJob", "s", "x" * n + "äöü" * 10)
-            self.assertIn("There is no job 'xxx", done.stderr)
+            self.assertIn("Job 'xxx", done.stderr)
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-p", "MainPID", "dhetcdd"]).stdout, pid)
 
     def refused_job(self, node):
@@ -112,7 +112,7 @@ class Rights(LabCase):
                     self.assertIn(BUS_REFUSES, done.stderr)
                     unheard.append(method)
                 else:
-                    self.assertRegex(done.stderr, "(?i)polkit refuses|interactive authentication required|needs a password")
+                    self.assertRegex(done.stderr, "(?i)polkit denies|interactive authentication required|needs a password")
                     denied.append(method)
         self.assertGreaterEqual(len(unheard), 10)
         self.assertGreaterEqual(len(denied), 12)
@@ -175,7 +175,7 @@ class Rights(LabCase):
                 self.wait("no job is open", lambda: not self.open_jobs())
                 self.asked(False, "StartJob", "sasa{sv}t", kind, "0", "0", "0")
             self.asked(True, "RecoverAll")
-        with self.strangers_rule('/all jobs that are stuck/.test(action.lookup("polkit.message"))'):
+        with self.strangers_rule('/all stuck jobs/.test(action.lookup("polkit.message"))'):
             self.asked(False, "RecoverAll")
         self.wait("no job is open", lambda: not self.open_jobs())
         kinds = {j["kind"]: j["job"] for j in map(json.loads, self.job_files("dh1"))}

@@ -120,7 +120,7 @@ class Faults:
 
     def test_05_unpack_client_half(self):
         self.script("unpack", NEW, "config_packager.unpackage-client", "half",
-                    says=["client/acl-rw/password is not the one of the package"])
+                    says=["client/acl-rw/password differs from the file in the package"])
 
     def test_05_unpack_client_does_nothing(self):
         self.script("unpack", NEW, "config_packager.unpackage-client", "stderr")
@@ -198,7 +198,7 @@ class Faults:
             self.lab.set_switch("dh1", ca=self.lab_options["switches"]["ca"])
             self.fix_unit("dh3")
             events[0].done()
-        self.check_undone("trust-new-ca", inject, fix, stopped=["dh2", "dh3"], says=["the undo failed, and is tried again"])
+        self.check_undone("trust-new-ca", inject, fix, stopped=["dh2", "dh3"], says=["the rollback failed, and is retried"])
 
     # Step 7: somebody else adds a learner meanwhile; etcd takes one at a time.
     def test_07_add_learner_refused(self):
@@ -225,7 +225,7 @@ class Faults:
             self.lab.set_switch("dh1", ca=self.lab_options["switches"]["ca"])
             self.lab.fix(NEW, "config_packager.unpackage-server")
             events[0].done()
-        self.check_undone("add-learner", inject, fix, says=["somebody else has removed the learner"])
+        self.check_undone("add-learner", inject, fix, says=["somebody else removed the learner"])
 
     # Step 8
     def test_08_start_fails(self):

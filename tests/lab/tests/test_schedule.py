@@ -68,7 +68,7 @@ class Schedule(LabCase):
     def test_1_bad_input(self):
         for argv, code, says in (
                 ([address(2)], USAGE, "--on"), (["--on", "Sat 02:00"], USAGE, "--on"),
-                ([address(2), "--on", "whenever"], REFUSED, "no calendar event"),
+                ([address(2), "--on", "whenever"], REFUSED, "not a valid calendar event"),
                 ([address(2), "--on", "1999-01-01"], REFUSED, "is in the past"),
                 ([address(2), "--on", NEVER, "--until", "teatime"], USAGE, "time of day"),
                 ([address(2), "--on", NEVER, "--until", "25:00", "--no-check"], USAGE, "time of day"),
@@ -95,7 +95,7 @@ class Schedule(LabCase):
         listed = self.dhetcd("list").stdout
         self.assertIn(f"{address(2)},{address(3)}", listed.splitlines()[-1])
         self.assertIn(f"dhetcd-add@{address(2)}.timer", self.timers())
-        self.assertIn("scheduled already", self.schedule(address(3), "--on", NEVER, "--no-check", expect=REFUSED))
+        self.assertIn("is already scheduled", self.schedule(address(3), "--on", NEVER, "--no-check", expect=REFUSED))
         self.assertEqual([s["nodes"] for s in self.scheduled()], [[address(2), address(3)]])
         late = self.lab.exec("dh1", ["systemctl", "start", f"dhetcd-scheduled@{address(2)}"], check=False)
         self.assertNotEqual(late.returncode, 0)
@@ -147,7 +147,7 @@ class Schedule(LabCase):
     def test_3_damaged_record(self):
         self.schedule(address(2), "--on", NEVER, "--no-check")
         self.lab.write("dh1", f"/etc/systemd/system/dhetcd-add@{address(2)}.timer.d/50-schedule.conf", "# {\n")
-        self.assertIn("scheduled already", self.schedule(address(2), "--on", NEVER, "--no-check", expect=REFUSED))
+        self.assertIn("is already scheduled", self.schedule(address(2), "--on", NEVER, "--no-check", expect=REFUSED))
         self.unschedule(address(2))
         self.assert_no_schedule()
 

@@ -258,7 +258,7 @@ class See(LabCase):
 
     def test_e_plan_says_what_would_be_refused(self):
         before = self.everything()
-        for nodes, cause in (([address(2), address(3)], "is a member of the cluster already"), (["10.128.1.99"], "10.128.1.99")):
+        for nodes, cause in (([address(2), address(3)], "is already a member of the cluster"), (["10.128.1.99"], "10.128.1.99")):
             with self.subTest(nodes=nodes):
                 _, said = self.look("plan", *nodes, expect=REFUSED)
                 self.assertIn(cause, said)
@@ -356,7 +356,7 @@ class See(LabCase):
             try:
                 bar = r"█+[^█]* \d[\d.]*[KM] of \d[\d.]*[KM], \d[\d.]*K/s, left: \d"
                 self.wait_showing("a bar of bytes", lambda: re.search(bar, terminal.screen()), terminal)
-                self.assertIn(f"Follow it: dhetcd watch {job}", self.look("cancel", job)[0])
+                self.assertIn(f"To follow it: dhetcd watch {job}", self.look("cancel", job)[0])
                 self.wait_showing("the job has ended", lambda: terminal.exit_code() is not None, terminal)
                 self.assertEqual(terminal.exit_code(), ROLLED_BACK)
                 self.assertNotIn("█", terminal.screen())
@@ -518,13 +518,13 @@ class See(LabCase):
         self.assertNotIn("BEGIN", kept)
         self.lab.exec("dh1", ["useradd", "stranger"])
         text, _ = self.look("show", job, user="stranger")
-        self.assertIn("shown to root and to operators alone", text)
+        self.assertIn("Only root and operators can see", text)
         self.assertNotIn("Files on", text)
 
     def test_h_on_the_other_hosts(self):
         """A job is listed where it took part, as what it is."""
         job = self.newest()
-        words = f"a job of dh1 ({address(1)}); see there: dhetcd show {job}"
+        words = f"a job of dh1 ({address(1)}); on that host, see: dhetcd show {job}"
         for host in ("dh2", "dh3"):
             with self.subTest(host=host):
                 listed = json.loads(self.dhetcd("--json=short", "list", host=host).stdout)
@@ -565,7 +565,7 @@ class See(LabCase):
     def test_j_the_exit_code_of_a_refused_job(self):
         job = self.look("--no-block", "add", address(2), "10.128.1.99")[0].strip()
         text, _ = self.look("watch", job, user="watcher", expect=REFUSED)
-        self.assertIn("is a member of the cluster already", text)
+        self.assertIn("is already a member of the cluster", text)
 
     def test_k_json_of_a_rollback(self):
         job = next(j["job"] for j in map(json.loads, self.job_files("dh1")) if j["state"] == "succeeded" and j["nodes"] == [address(3)])

@@ -53,7 +53,7 @@ class Settings(SiteCase):
         self.lab.write("dh1", "/root/key", "of root\n", 0o600)
         self.sh("dh1", f"echo 'auth-token: jwt,priv-key=/srv/key' >>{CONFIG}; mv /root/key /srv/key")
         try:
-            self.assertIn("do not let the user etcd read it", self.ends("plan", address(2), expect=REFUSED))
+            self.assertIn("prevents the user etcd from reading it", self.ends("plan", address(2), expect=REFUSED))
         finally:
             self.lab.exec("dh1", ["tee", CONFIG], input=text)
 
@@ -124,7 +124,7 @@ class LeftToDo(SiteCase):
         self.assertNotIn("Left to do", self.ends("install", f"--installer-dir={DIR}"))
 
         said = self.ends("remove", "--yes", address(3))
-        self.assertNotIn("not complete", said)
+        self.assertNotIn("incomplete", said)
         self.assertIn(address(3), self.newest("show")["changes"])
         left = self.do_what_is_left(said, "cnf-remove", "installer", "clients", "restart")
         self.assertIn(address(4), left[2]["text"])

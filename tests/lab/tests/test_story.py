@@ -56,7 +56,7 @@ class Story(LabCase):
         self.assertEqual(self.printed(job), words)
         expected = [f"{NODE}: {word}" for word in words[earlier:]]
         if earlier:
-            expected.insert(0, f"{NODE}: {earlier} earlier lines are only in the journal of {NODE}; see there: "
+            expected.insert(0, f"{NODE}: {earlier} earlier lines are only in the journal of {NODE}; on that host, see: "
                                f"journalctl -u {self.unit(job)}")
         self.assertEqual(self.told(job), expected)
         self.assert_unchanged(self.before, self.list_before)
@@ -71,7 +71,7 @@ class Story(LabCase):
         status = self.lab.exec("dh1", ["systemctl", "status", "--no-pager", "-l", unit], check=False).stdout
         job = self.newest_job()["job"]
         self.assertIn(f"{job}: rolled-back: ", status)
-        self.assertIn(f"{NODE}: the vendor's script \"enable\" failed (exit-code, status 3). What it said: journalctl DHETCD_JOB={job}", status)
+        self.assertIn(f"{NODE}: the vendor's script \"enable\" failed (exit-code, status 3). Its output: journalctl DHETCD_JOB={job}", status)
         self.assertNotIn("word", self.newest_job()["text"])  # which everybody may read, and no script's words
         self.check(job, 1200, earlier=701)
         self.lab.exec("dh1", ["systemctl", "reset-failed", unit])

@@ -39,7 +39,7 @@ class Fenced(LabCase):
         self.lab.exec("dh1", ["systemd-run", *self.call("Enable", step="start", by=address(2))])
         self.wait("the script runs", lambda: self.lab.exec("dh1", ["pgrep", "-x", "sleep"]), 15)
         done = self.lab.exec("dh1", self.call("Enable", step="start", by=address(3)), check=False)
-        self.assertIn(f"is worked on by {address(2)} now", done.stderr)
+        self.assertIn(f"is now run by {address(2)} now", done.stderr)
 
 
 class Takeover(TakeoverCase):
@@ -67,7 +67,7 @@ class Takeover(TakeoverCase):
     # While the job's host is alive, and where nobody knows the job, nothing is done.
     def test_1_refused(self):
         before, list_before = states(self.lab), members(self.lab)
-        self.assertIn("no record of a job", self.take_over("0badcafe", REFUSED))
+        self.assertIn("no record of job", self.take_over("0badcafe", REFUSED))
         job = self.begin()
         try:
             self.wait("the script hangs", lambda: self.script_hangs(NEW))
@@ -78,14 +78,14 @@ class Takeover(TakeoverCase):
             said = self.take_over(job, REFUSED)
             self.assertIn(f"{address(1)} answers and knows the job", said)
             self.lab.exec("dh1", ["mv", "/root/.ssh/authorized_keys", "/root/kept-keys"])
-            self.assertIn(f"{address(1)} answers, though not as it should", self.take_over(job, REFUSED))
+            self.assertIn(f"{address(1)} answers, but with an error", self.take_over(job, REFUSED))
             self.lab.exec("dh1", ["mv", "/root/kept-keys", "/root/.ssh/authorized_keys"])
             self.assertEqual(self.lab.exec("dh1", ["dhetcd", "cancel", job]).returncode, 0)
             self.wait("the job has ended", lambda: self.newest_job()["state"] != "running")
         finally:
             self.lab.fix(NEW)
         self.assertEqual(self.newest_job()["state"], "rolled-back")
-        self.assertIn("has ended here", self.take_over(job, REFUSED, host="dh3"))
+        self.assertIn("has already ended here", self.take_over(job, REFUSED, host="dh3"))
         self.assert_unchanged(before, list_before)
 
     def back(self, gone):
@@ -276,7 +276,7 @@ class TakeoverRace(TakeoverCase):
         self.lab.fix_link("dh1")
         self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")  # dh1 asks for it again, and then would undo
         self.lab.exec(NEW, ["pkill", "-x", "sleep"])
-        self.wait("dh1 has seen it", lambda: any(f"worked on by {address(2)} now" in str(e["MESSAGE"])
+        self.wait("dh1 has seen it", lambda: any(f"now run by {address(2)} now" in str(e["MESSAGE"])
                                                  for e in self.journal(job)), 50)
         self.assertNotIn("takeover.fence.done", self.lab.read("dh2", "/var/lib/dhetcd/failpoints.hit"))
         self.disarm("dh2")
@@ -294,7 +294,7 @@ class TakeoverRace(TakeoverCase):
         ends = {host: self.end(job, host) for host in ("dh2", "dh3")}
         self.assertEqual(sorted(ends.values()), ["refused", "rolled-back"], ends)
         loser = next(host for host, state in ends.items() if state == "refused")
-        self.assertIn("another host has taken it over before", self.job(job, loser)["text"])
+        self.assertIn("another host has already taken it over", self.job(job, loser)["text"])
         self.boot()
         self.assertEqual(self.end(job, "dh1"), "rolled-back")
         self.lab.wait_healthy(3)
@@ -396,7 +396,7 @@ class TakeoverOfMany(TakeoverCase):
             output = self.add(address(3), address(4), expect=REFUSED)
         finally:
             self.lab.exec(NEW, ["mv", "/root/moved", script])
-        self.assertIn(f"{address(4)}: the vendor's config_packager.sh is not there", output)
+        self.assertIn(f"{address(4)}: the vendor's config_packager.sh does not exist", output)
         self.assert_unchanged(before, list_before)
 
     def test_second_node(self):
@@ -411,7 +411,7 @@ class TakeoverOfMany(TakeoverCase):
         self.lab.write("dh2", CONF, "[recover]\nBudgetSec=5\nRetryBudgetSec=20\n")
         done = self.dhetcd("recover", "--takeover", job, host="dh2")
         self.assertEqual(done.returncode, STUCK, done.stdout + done.stderr)
-        self.assertIn(f"{address(1)} does not answer. Bring it back, or take it out", done.stdout + done.stderr)
+        self.assertIn(f"{address(1)} does not answer. Bring it back, or remove it", done.stdout + done.stderr)
         self.assertEqual(self.lab.etcdctl("dh2", "get", "anything").returncode, 0, "the cluster goes on meanwhile")
         self.boot()
         self.assertEqual(self.dhetcd("recover", job, host="dh2").returncode, ROLLED_BACK)

@@ -130,7 +130,7 @@ class SiteFiles(OwnLabCase):
 
         self.sh("dh1", f"""cd {CLIENTS}; cp -p datarouting-ro/endpoints /var/tmp
             ln -sf /var/tmp/endpoints datarouting-ro/endpoints; chown -h irisadmin datarouting-ro/endpoints""")
-        self.assertIn(f"{CLIENTS}/datarouting-ro/endpoints leads out of", self.add(address(3), expect=REFUSED))
+        self.assertIn(f"{CLIENTS}/datarouting-ro/endpoints points outside", self.add(address(3), expect=REFUSED))
         self.sh("dh1", f"mv /var/tmp/endpoints {CLIENTS}/datarouting-ro/endpoints")
 
         self.add(address(3))
@@ -183,7 +183,7 @@ class SiteFiles(OwnLabCase):
 
         self.add(address(2), host="dh4")
         job = self.newest_job("dh4")["job"]
-        self.assertIn("trust its certificate itself", str([line["MESSAGE"] for line in self.journal(job, "dh4")]))
+        self.assertIn("trust its certificate directly", str([line["MESSAGE"] for line in self.journal(job, "dh4")]))
         self.assert_all_work("dh1", "dh2", "dh4")
         self.assertLessEqual(self.trusted("dh1", f"{SSL}/server.crt"), self.trusted("dh2", cacert))
         for host, path in (("dh2", cacert), ("dh2", f"{SSL}/ca.crt"), ("dh1", f"{SSL}/ca.crt"),

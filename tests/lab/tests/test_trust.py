@@ -95,11 +95,11 @@ class Trust(LabCase):
                 now = self.lab.read("dh1", path)
                 for options in ((), ("--yes",), (f"--fingerprint={self.fingerprint}",)):
                     said = self.trust(address(2), *options, expect=REFUSED)
-                    self.assertIn("IS NOT THE ONE THAT IS KNOWN", said)
+                    self.assertIn("HAS CHANGED", said)
                     self.assertIn(self.fingerprint, said)
                 self.assertEqual(self.lab.read("dh1", path), now)
                 self.lab.write("dh1", path, before)
-        self.assertIn("is not the one that is known", self.told("is not the one"))
+        self.assertIn("differs from the known key", self.told("is not the one"))
 
     def test_known_globally_and_hashed(self):
         self.lab.write("dh1", GLOBAL, self.known)

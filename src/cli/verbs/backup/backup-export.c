@@ -112,10 +112,10 @@ static int export_job(const char *job, char **reterr) {
         if (r < 0)
                 return r;
         if (!b->manifest)
-                return fail(reterr, -ENODATA,
-                            "the backup of job %s has etcd's data only. Copy %s; or leave the job out, to export a new "
-                            "backup",
-                            job, path);
+                return fail(
+                        reterr, -ENODATA,
+                        "the backup of job %s has only etcd's data. Copy %s, or omit the job to export a new backup",
+                        job, path);
         r = backup_check(b, NULL, reterr);
         if (r < 0)
                 return r;
@@ -130,8 +130,8 @@ static int export_job(const char *job, char **reterr) {
                         "an etcd configuration.\n",
                         DH_PACKAGE);
         if (!args.quiet)
-                fprintf(stderr, "The backup of job %s is exported. It has every password and key of the cluster.\n",
-                        job);
+                fprintf(stderr,
+                        "The backup of job %s was exported. It contains every password and key of the cluster.\n", job);
         return 0;
 }
 
@@ -139,16 +139,17 @@ static int check_export(const char *job) {
         struct stat st;
 
         if (args.host || !args.block || *args.export == '\0' || (job && !job_id_is_valid(job))) {
-                fprintf(stderr, "dhetcd: The form is: dhetcd backup --export=FILE [JOB], without -H and --no-block\n");
+                fprintf(stderr, "dhetcd: Usage: dhetcd backup --export=FILE [JOB], without -H and --no-block\n");
                 return EXIT_USAGE;
         }
         if (geteuid() != 0) {
-                fprintf(stderr,
-                        "dhetcd: Only root may export a backup: it has every password and key of the cluster\n");
+                fprintf(stderr, "dhetcd: Only root may export a backup, because it contains every password and key of "
+                                "the cluster\n");
                 return EXIT_FAILED;
         }
         if (to_stdout() && isatty(STDOUT_FILENO)) {
-                fprintf(stderr, "dhetcd: The archive is not written to a terminal; redirect it, or name a file\n");
+                fprintf(stderr,
+                        "dhetcd: Refusing to write the archive to a terminal; redirect the output, or name a file\n");
                 return EXIT_USAGE;
         }
         if (!to_stdout() && lstat(args.export, &st) >= 0 && !S_ISREG(st.st_mode)) {

@@ -29,7 +29,7 @@ int request_restore(char **words) {
         bool others_are_off = json_object_get(args.options, "others-are-off");
 
         if (!words[0] || strv_length(words) > 2) {
-                fprintf(stderr, "dhetcd: The form is: dhetcd [plan] restore BACKUP [JOB]\n");
+                fprintf(stderr, "dhetcd: Usage: dhetcd [plan] restore BACKUP [JOB]\n");
                 return EXIT_USAGE;
         }
 

@@ -37,7 +37,7 @@ static int read_snapshot(sd_bus *bus, const char *id, json_t *list) {
                 return k;
         snapshot = json_object_get(job, "backup");
         if (!json_is_object(snapshot) && json_get_string(job, "unreadable")) {
-                fprintf(stderr, "dhetcd: Whether job %s has a backup is unknown: ", id);
+                fprintf(stderr, "dhetcd: Could not find out whether job %s has a backup: ", id);
                 print_clean(stderr, json_get_string(job, "unreadable"));
                 fputc('\n', stderr);
         }
@@ -69,7 +69,7 @@ static int list_snapshots(sd_bus *bus) {
                 return print_json(list);
         k = table_show(columns, ELEMENTSOF(columns), list);
         if (args.legend)
-                printf("\nKeep a copy on another host, too: dhetcd backup --export=FILE. To go back to one: dhetcd "
+                printf("\nKeep a copy on another host, too: dhetcd backup --export=FILE. To restore one: dhetcd "
                        "restore JOB\n");
         return k;
 }
@@ -79,8 +79,7 @@ int verb_backup(int argc, char **argv) {
         int k;
 
         if (args.list + args.verify + (args.export != NULL) > 1 || (argv[1] && !args.verify && !args.export)) {
-                fprintf(stderr,
-                        "dhetcd: The form is: dhetcd backup [--list | --export=FILE [JOB] | --verify [BACKUP]]\n");
+                fprintf(stderr, "dhetcd: Usage: dhetcd backup [--list | --export=FILE [JOB] | --verify [BACKUP]]\n");
                 return EXIT_USAGE;
         }
         if (args.export)

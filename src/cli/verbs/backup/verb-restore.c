@@ -18,9 +18,8 @@ int verb_restore(int argc, char **argv) {
                 if (k != EXIT_DONE)
                         return k;
         }
-        k = confirm(
-                "Every member of the etcd cluster gets the data of this backup. What was written since is no longer "
-                "served, and Deephaven's processes must be restarted.");
+        k = confirm("Every member of the etcd cluster gets the data of this backup. Later writes are no longer served, "
+                    "and Deephaven's processes must be restarted.");
         if (k != EXIT_DONE)
                 return k;
 
