@@ -55,9 +55,9 @@ A field that does not apply to an event is absent.
 *ERRNO*
 	The error number.
 
-The vendor's scripts run as the units *dhetcd-exec-\**. On the host where a script ran, its output has *DHETCD_JOB*, *DHETCD_STEP*,
-*DHETCD_HOST* and *DHETCD_UNIT*, but no *MESSAGE_ID*. Its last 499 lines are also copied to the journal of the job's host, as
-*SCRIPT_OUTPUT*.
+The vendor's scripts run as the units *dhetcd-exec-\**. On the host where a script ran, its output has *DHETCD_JOB*,
+*DHETCD_STEP*, *DHETCD_HOST* and *DHETCD_UNIT*, but no message ID. Its last 499 lines are also copied to the journal of the job's host,
+as *SCRIPT_OUTPUT*.
 
 # EVENTS
 

@@ -70,8 +70,8 @@ The worker does not reconnect if ssh refuses the login, or while this host is sh
 	Begins each unit of the vendor's installer: executes the program with _DEVICE_ as its controlling terminal, and with its output
 	going to the FIFO that *$DHETCD_OUTPUT* names.
 
-While the units of a job exist, they can be inspected like any others: *systemctl status dhetcd-job-\**. Afterwards,
-*journalctl DHETCD_JOB=*_JOB_ has the job's log.
+While the units of a job exist, they can be inspected like any others: *systemctl status dhetcd-job-\**.
+Afterwards, *journalctl DHETCD_JOB=*_JOB_ has the job's log.
 
 # EXIT STATUS
 

@@ -32,8 +32,8 @@ login shell before the connection is established is ignored.
 	root must be in the group *dhetcd-ssh* on those hosts. Default: root.
 
 *IdentityFile=*
-	The private key. The default is the first that exists of _/etc/dhetcd/ssh/id_ed25519_, and _id_ecdsa_ and _id_rsa_ in the
-	same folder; otherwise ssh's own default. Ed25519 does not work if any host is in FIPS mode: then keep only one of the other
+	The private key. Default: _/etc/dhetcd/ssh/id_ed25519_ if it exists, otherwise _id_ecdsa_ or _id_rsa_ in the
+	same folder, otherwise ssh's own default. Ed25519 does not work if any host is in FIPS mode: then keep only one of the other
 	two in that folder.
 
 *KnownHostsFile=*
@@ -113,8 +113,8 @@ login shell before the connection is established is ignored.
 	fail to answer before its job is rolled back. 1 to 86400. Default: 300.
 
 *RetryBudgetSec=*
-	How long a stuck job is retried each time *dhetcd-recover.timer* elapses; 1 to 86400. At least one attempt is made. Default:
-	30.
+	How long a stuck job is retried each time *dhetcd-recover.timer* elapses; 1 to 86400. At least one attempt is made.
+	Default: 30.
 
 # [SCRIPTS]
 

@@ -231,8 +231,8 @@ _/etc/dhetcd/dhetcd.conf_
 	The changes that a worker makes on a host. Detail: *method*. The preflight needs it on every host, so a job that may not
 	change one of them is refused before anything is changed.
 
-Root is always allowed. Everybody else is denied unless a rule allows the action, and the denial is logged (ACCESS_DENIED in
-*dhetcd-journal*(7)). A user who may not run *systemctl start dhetcd-add@*_ADDRESS_ is refused by systemd
+Root is always allowed. Everybody else is denied unless a rule allows the action, and the denial is logged (ACCESS_DENIED
+in *dhetcd-journal*(7)). A user who may not run *systemctl start dhetcd-add@*_ADDRESS_ is refused by systemd
 (*org.freedesktop.systemd1.manage-units*), so *dhetcdd* logs nothing. Regardless of polkit's rules, the bus refuses the
 methods by which a worker examines and changes a host to everybody except root and the group *dhetcd-ssh*.
 

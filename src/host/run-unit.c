@@ -227,7 +227,16 @@ static int start_method_unit(const Call *c, const char *unit, char **ret_how, ch
         }
 }
 
-/* What the call came to before: 1, or 0 where it is to be done, for the first time or again. */
+/* Whether an earlier success answers the same call. A unit that was started or stopped may have changed since. */
+static bool is_replayed(const Call *c) {
+        const char *verb = c->request.manage_unit.verb;
+
+        if (streq(verb, "start") || streq(verb, "stop"))
+                return false;
+        return (c->flags & METHOD_REPLAYED) || c->request.configure.check;
+}
+
+/* Looks up the result of an earlier, identical call. Returns 1, or 0 if the call has to be executed. */
 static int find_earlier(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         _cleanup_json_ json_t *result = NULL;
@@ -245,9 +254,7 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
                 r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
                 return r < 0 ? r : 1;
         }
-        /* That something runs, or does not, may not last. */
-        if (!(c->flags & METHOD_REPLAYED) || streq(c->request.manage_unit.verb, "start") ||
-            streq(c->request.manage_unit.verb, "stop"))
+        if (!is_replayed(c))
                 return 0;
         r = json_file_read(files->result, &result, NULL);
         return r >= 0 && method_answer(result, ret, NULL) >= 0;

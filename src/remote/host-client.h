@@ -51,6 +51,9 @@ void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on no
  * there again; in the thread of the call. */
 typedef void (*HostUnreachableHandler)(void *userdata, const char *address, uint64_t until);
 void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata);
+/* While this is set, calls without an answer are only sent, and succeed at once. The host begins the work, and the same
+ * call later waits for it or gets its result. */
+void host_client_set_ahead(HostClient *h, bool ahead);
 /* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 

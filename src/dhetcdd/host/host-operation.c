@@ -81,7 +81,8 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
         if (r < 0)
                 return r;
 
-        return make_digest(op);
+        /* Only a method that runs as a process can still be running when the same call comes again. */
+        return op->method->run ? 0 : make_digest(op);
 }
 
 /* The newest answer to AdminUser, which a preflight asks for: finding out takes too long to repeat for each step. */

@@ -9,6 +9,10 @@
 #define HEALTH_INTERVAL (5 * USEC_PER_SEC) /* etcd's constant of that name */
 #define CONNECT_USEC USEC_PER_SEC          /* from the start of etcd's process until it has connected to its peers */
 
+/* etcd connects a little before it is ready, and the promotion comes before the next addition. If the wait ends too
+ * early, that addition is retried. */
+#define WAIT_USEC (HEALTH_INTERVAL - 120 * USEC_PER_MSEC)
+
 /* From etcd 3.5.30 on a connected majority is enough. The old voters are one, unless the job has restarted them. */
 static bool old_voters_suffice(Work *w, size_t voters) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
@@ -46,10 +50,10 @@ int promote_wait(Work *w, char **reterr) {
                 return r;
 
         connected = time_connected(&node->facts);
-        if (connected >= HEALTH_INTERVAL)
+        if (connected >= WAIT_USEC)
                 return 0;
 
         work_progress(w, "waiting while %s has no vote: etcd adds the next node only 5 s after this one has connected",
                       node->address);
-        return work_sleep(w, HEALTH_INTERVAL - connected);
+        return work_sleep(w, WAIT_USEC - connected);
 }

@@ -255,6 +255,10 @@ static int trust_new_ca_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = unpack_begin(w, reterr);
+        if (r < 0)
+                return r;
+
         work_progress(w, "the CA is new: members are restarted one at a time so that they trust both");
         return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
 }

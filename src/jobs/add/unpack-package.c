@@ -8,6 +8,8 @@
 
 #include "unpack-package.h"
 
+#include <assert.h>
+
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/steps/finish.h"
@@ -98,46 +100,89 @@ static int check_new(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
+/* The call that takes most of the step's time. */
+static int use_package(Work *w, Host *h, char **reterr) {
+        if (h->joins == 0)
+                return finish_host(w, h, /* check= */ true, reterr);
+        return unpack_on_host(w, h, reterr);
+}
+
 static int prepare_host(Work *w, Host *h, char **reterr) {
         int r;
 
         r = deliver_package(w, h, reterr);
         if (r < 0)
                 return r;
-        if (h->joins == 0)
-                return finish_host(w, h, /* check= */ true, reterr);
-        r = unpack_on_host(w, h, reterr);
-        if (r < 0)
+
+        r = use_package(w, h, reterr);
+        if (r < 0 || h->joins == 0)
                 return r;
+
         return prepare_data(w, h, reterr);
 }
 
-/* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
-static int unpack_apply(void *world, char **reterr) {
-        Work *w = world;
+static int begin_on_host(Work *w, Host *h, char **reterr) {
+        char digest[DIGEST_HEX_SIZE];
+        int r;
+
+        if (work_changes(&step_unpack, h)) {
+                r = host_snapshot(h->client, w->job, step_unpack.name, CALL_TIMEOUT, digest, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = deliver_package(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        host_client_set_ahead(h->client, true);
+        r = use_package(w, h, reterr);
+        host_client_set_ahead(h->client, false);
+        return r;
+}
+
+/* Does the work on all hosts, with the members' settings at hand. The work reads the facts of all hosts, so it must not
+ * refresh any. */
+static int on_hosts_with_settings(Work *w, HostWork work, char **reterr) {
         const Host *source = settings_source(w);
         int r;
 
-        if (txn_recall(w->transaction, UNPACKED_EARLY))
-                return 0;
+        assert(!w->shared_settings);
+
         if (!source)
                 return fail(reterr, -EUCLEAN, "no member's %s can be read; see: dhetcd doctor", DH_ETCD_CONFIG);
-        json_decref(TAKE_PTR(w->shared_settings));
+
         r = host_settings(source->client, w->job, CALL_TIMEOUT, &w->shared_settings, reterr);
         if (r < 0)
                 return r;
 
-        r = on_hosts(w, NULL, prepare_host, reterr);
+        r = on_hosts(w, NULL, work, reterr);
         json_decref(TAKE_PTR(w->shared_settings));
+        return r;
+}
+
+static int unpack_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        if (txn_recall(w->transaction, UNPACKED_EARLY))
+                return 0;
+
+        r = on_hosts_with_settings(w, prepare_host, reterr);
         if (r < 0)
                 return r;
-        return on_hosts(world, is_new, check_new, reterr);
+
+        return on_hosts(w, is_new, check_new, reterr);
+}
+
+static bool was_unpacked(const Work *w) {
+        return work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY);
 }
 
 int unpack_early(Work *w, char **reterr) {
         int r;
 
-        if (work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY))
+        if (was_unpacked(w))
                 return 0;
 
         r = unpack_apply(w, reterr);
@@ -145,6 +190,20 @@ int unpack_early(Work *w, char **reterr) {
                 return r;
 
         return txn_remember(w->transaction, UNPACKED_EARLY, json_true(), reterr);
+}
+
+int unpack_begin(Work *w, char **reterr) {
+        int r;
+
+        if (was_unpacked(w))
+                return 0;
+
+        /* The requests must equal those that the step will send, which have the members' new trust. */
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        return on_hosts_with_settings(w, begin_on_host, reterr);
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {
