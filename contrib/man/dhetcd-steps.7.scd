@@ -134,7 +134,8 @@ checks. Then:
 	The new nodes get a config.yaml that lists only them, with a random token and an empty folder inside the data directory.
 	This scratch cluster has no data and no passwords, so no real client may reach it. It serves on port 12379 instead of 2379
 	if a client folder has an endpoint that is not a member's, if a node has been a member before, or if _cluster.cnf_ has hosts
-	outside the job. Port 2379 is then tried without TLS. Port 12379 must be free on the new nodes. A firewall may block it; the
+	outside the job. Port 2379 is then tried without TLS. If port 12379 is in use, 22379 or 32379 is taken.
+	A firewall may block that port; the
 	checks that it prevents are listed as not tried.
 
 *start*

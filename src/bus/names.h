@@ -53,3 +53,4 @@
 
 #define DH_ETCD_CLIENT_PORT 2379
 #define DH_ETCD_PEER_PORT 2380
+#define SCRATCH_CLIENT_PORTS 12379, 22379, 32379 /* for a rehearsal, where no client looks for etcd */

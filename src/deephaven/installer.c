@@ -30,7 +30,7 @@ static int check_one(const char *path, mode_t type, uid_t uid, gid_t gid, char *
         if (lstat(path, &st) < 0)
                 return fail(reterr, -errno, "%s: %s", path, strerror(errno));
         if ((st.st_mode & S_IFMT) != type)
-                return fail(reterr, -EINVAL, "%s is no %s", path, is_dir ? "folder" : "regular file");
+                return fail(reterr, -EINVAL, "%s is not a %s", path, is_dir ? "folder" : "regular file");
         if (st.st_uid != 0 && st.st_uid != uid)
                 return fail(reterr, -EPERM,
                             "%s belongs to user %u, who could change what is run as user %u; run: chown %u '%s'", path,

@@ -319,3 +319,22 @@ int package_merge(const char *path, const char *client_dir, const Membership *m,
         r = package_store(path, p, reterr);
         return r < 0 ? fail_prefix(reterr, r, "%s", path) : 1;
 }
+
+int package_copy(const char *from, const char *to, mode_t mode, char **reterr) {
+        _cleanup_free_ char *data = NULL;
+        size_t size;
+        int r;
+
+        if (!from || !to)
+                return -ENOMEM;
+
+        r = read_file(from, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
+        if (r < 0)
+                return fail_to_read(reterr, r, from, PACKAGE_SIZE_MAX);
+
+        r = write_file_durable(to, data, size, mode, (uid_t) -1, (gid_t) -1);
+        explicit_bzero(data, size);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", to, strerror(-r));
+        return 0;
+}

@@ -21,6 +21,7 @@
 #include "jobs/checks/check.h"
 #include "jobs/probe.h"
 #include "jobs/recover/job-recover.h"
+#include "jobs/recover/lost-host.h"
 #include "jobs/recover/revert.h"
 #include "jobs/recover/takeover.h"
 #include "jobs/window.h"
@@ -146,7 +147,12 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
                 return r;
 
         taken = job_accept_takeover(w, &how, ret, reterr);
-        return taken == 0 ? r : taken;
+        if (taken != 0)
+                return taken;
+
+        if (r >= 0)
+                lost_host_stop_left_out(w);
+        return r;
 }
 
 static int prove_and_report(const char *dir, int cancel_fd) {

@@ -210,7 +210,7 @@ static const struct {
           { { F "open_jobs", "[{'job':'12345678','state':'running','text':''}]" } } },
         { "admin-user-unset",
           "10.0.0.2",
-          "sets no",
+          "does not set",
           "source ",
           false,
           { { "hosts.1.admin", "null" }, { "hosts.1.admin_error", "'does not set DH_ADMIN_USER'" } } },

@@ -71,7 +71,7 @@ static void test_absent(void **state) {
         make(parent);
         make(data);
         expect_difference(was_parent, "is new");
-        expect_difference(was, "was absent and is empty");
+        expect_difference(was, "was absent and is now empty");
         assert_int_equal(data_place_restore(was, NULL), 1);
         assert_int_equal(data_place_restore(was_parent, NULL), 1);
         expect_restored(was);
@@ -88,7 +88,7 @@ static void test_absent_and_now_in_use(void **state) {
         make(data);
         fill(data, "file");
         assert_int_equal(data_place_restore(was, NULL), 0);
-        expect_difference(was, "was absent and is in-use");
+        expect_difference(was, "was absent and is now in-use");
         expect_difference(was_parent, "is new");
 
         assert_int_equal(rename(data, aside), 0);
@@ -110,7 +110,7 @@ static void test_empty(void **state) {
         expect_restored(was);
 
         assert_int_equal(rmdir(data), 0);
-        expect_difference(was, "was empty and is absent");
+        expect_difference(was, "was empty and is now absent");
         assert_int_equal(data_place_restore(was, NULL), 1);
         expect_restored(was);
         again = data_place_inspect(data, false);
@@ -141,7 +141,7 @@ static void test_in_use(void **state) {
         assert_int_equal(remove_tree(data), 0);
         assert_int_equal(data_place_restore(was, NULL), 0);
         assert_int_equal(path_exists(data), 0);
-        expect_difference(was, "was in-use and is absent");
+        expect_difference(was, "was in-use and is now absent");
 }
 
 static void test_symlink(void **state) {

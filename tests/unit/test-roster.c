@@ -6,6 +6,7 @@
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/roster-file.h"
 #include "jobs/core/work.h"
+#include "jobs/view/gather.h"
 #include "test-util.h"
 
 static Work *make_work(const char *dir) {
@@ -62,10 +63,16 @@ static void test_recovery_waits_for_two_elections(void **state) {
         assert_true(now_boot() - recovery->late_since >= 16 * USEC_PER_SEC);
 }
 
+static void test_a_large_database_has_time_to_be_hashed(void **state) {
+        assert_int_equal(hash_timeout(0), 10 * USEC_PER_SEC);
+        assert_true(hash_timeout(8ULL << 30) >= 400 * USEC_PER_SEC);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_longest_election_timeout),
                 cmocka_unit_test(test_recovery_waits_for_two_elections),
+                cmocka_unit_test(test_a_large_database_has_time_to_be_hashed),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

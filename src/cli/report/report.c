@@ -117,7 +117,7 @@ static void write_steps(FILE *f, const json_t *job) {
         if (json_array_size(json_object_get(job, "steps")) == 0)
                 return;
         fputs("<h2>Steps</h2>\n<div class=\"wide\"><table "
-              "class=\"steps\"><tr><th>Step<th>State<th>Begun<th>Took<th>Undo<th>Hosts "
+              "class=\"steps\"><tr><th>Step<th>State<th>Started<th>Took<th>Undo<th>Hosts "
               "changed, "
               "SHA-256 before</tr>\n",
               f);

@@ -93,7 +93,7 @@ static char *read_proc(const char *path) {
 }
 
 static json_t *listening(void) {
-        static const unsigned ports[] = { DH_ETCD_CLIENT_PORT, DH_ETCD_PEER_PORT };
+        static const unsigned ports[] = { DH_ETCD_CLIENT_PORT, DH_ETCD_PEER_PORT, SCRATCH_CLIENT_PORTS };
         _cleanup_free_ char *four = read_proc("/proc/self/net/tcp"), *six = read_proc("/proc/self/net/tcp6");
         json_t *list = json_array();
 

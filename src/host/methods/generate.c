@@ -130,20 +130,17 @@ static int complete_package(const Stage *stage, const json_t *scan, const Member
 
 /* What the worker, and every other host, gets of it. */
 static int keep_package(const Call *c, const char *made, char **reterr) {
-        _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir), *path = call_package_path(c), *data = NULL;
-        size_t size;
+        _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir), *path = call_package_path(c);
         int r;
 
-        if (!folder || !path)
+        if (!folder)
                 return -ENOMEM;
-        r = read_file(made, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
-        if (r < 0)
-                return fail_to_read(reterr, r, made, PACKAGE_SIZE_MAX);
+
         r = mkdir_durable(folder, 0700);
-        if (r >= 0)
-                r = write_file_durable(path, data, size, 0600, (uid_t) -1, (gid_t) -1);
-        explicit_bzero(data, size);
-        return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
+
+        return package_copy(made, path, 0600, reterr);
 }
 
 static int make_package(const Call *c, const Stage *stage, char **reterr) {

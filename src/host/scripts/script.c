@@ -185,27 +185,9 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
         return 0;
 }
 
-static int copy_package(const char *package, const char *folder, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" PACKAGE_NAME, folder), *data = NULL;
-        size_t size;
-        int r;
-
-        if (!path)
-                return -ENOMEM;
-
-        r = read_file(package, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
-        if (r < 0)
-                return fail_to_read(reterr, r, package, PACKAGE_SIZE_MAX);
-
-        r = write_file_durable(path, data, size, 0644, (uid_t) -1, (gid_t) -1);
-        explicit_bzero(data, size);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
-        return 0;
-}
-
 /* The folder is like the /tmp in which the vendor's page has the scripts run. On the host only root can reach it. */
 static int make_work_folder(const Script *s, const char *path, char **reterr) {
+        _cleanup_free_ char *package = format("%s/" PACKAGE_NAME, path);
         int r;
 
         r = remove_tree(path);
@@ -214,7 +196,7 @@ static int make_work_folder(const Script *s, const char *path, char **reterr) {
         if (mkdir(path, 0700) < 0 || chmod(path, 01777) < 0)
                 return fail(reterr, -errno, "%s cannot be created: %s", path, strerror(errno));
 
-        return s->package ? copy_package(s->package, path, reterr) : 0;
+        return s->package ? package_copy(s->package, package, 0644, reterr) : 0;
 }
 
 static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, char **reterr) {

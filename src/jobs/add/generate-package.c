@@ -124,26 +124,28 @@ static int trust_package(Work *w, const char *path, char **reterr) {
 
 static int generate_apply(void *world, char **reterr) {
         Work *w = world;
-        _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w), *data = NULL;
+        _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w);
         _cleanup_(package_info_freep) PackageInfo *package = NULL;
-        size_t size;
         int r;
 
         if (!from || !to)
                 return -ENOMEM;
+
         r = generate_package(w, reterr);
-        if (r >= 0)
-                r = package_inspect(from, &package, reterr);
-        if (r >= 0)
-                r = package_covers(w, package, reterr);
         if (r < 0)
                 return r;
-        r = read_file(from, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
-        if (r >= 0)
-                r = write_file_durable(to, data, size, 0600, (uid_t) -1, (gid_t) -1);
+
+        r = package_inspect(from, &package, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be saved as %s: %s", from, to, strerror(-r));
-        explicit_bzero(data, size);
+                return r;
+
+        r = package_covers(w, package, reterr);
+        if (r < 0)
+                return r;
+
+        r = package_copy(from, to, 0600, reterr);
+        if (r < 0)
+                return r;
 
         return trust_package(w, to, reterr);
 }

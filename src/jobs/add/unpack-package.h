@@ -9,5 +9,5 @@ int deliver_package(Work *w, Host *h, char **reterr) _must_check_;
 /* Does the work of the step "unpack" now, unless it is done. That step then has nothing left to do. */
 int unpack_early(Work *w, char **reterr) _must_check_;
 
-/* Lets the hosts begin the work of that step, and does not wait. The step waits for them, and reports their failures. */
+/* Lets the hosts begin the work of that step, and does not wait. The step waits, and reports their failures. */
 int unpack_begin(Work *w, char **reterr) _must_check_;

@@ -214,7 +214,8 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
 void check_port_in_use(Examiner *e, const ViewHost *h) {
         long long port = json_integer_value(json_array_get(h->facts.listening, 0));
 
-        if (h->role == ROLE_JOINING && port != 0 && !unit_is_active(&h->facts))
+        if (h->role == ROLE_JOINING && (port == DH_ETCD_CLIENT_PORT || port == DH_ETCD_PEER_PORT) &&
+            !unit_is_active(&h->facts))
                 finding_add(
                         e, h->address, NULL,
                         "port %lld is already in use. On that host, find the process with \"ss -lptn 'sport = :%lld'\"",

@@ -109,6 +109,13 @@ static int list_members(Work *w, EtcdMembers **ret) {
         return 0;
 }
 
+bool cnf_node_is_in_job(const Work *w, const CnfNode *node) {
+        STRV_FOREACH (address, node->addresses)
+                if (work_find_host(w, *address) || address_is_local(*address) > 0)
+                        return true;
+        return false;
+}
+
 int member_addresses(Work *w, char ***ret) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_strv_ char **addresses = NULL;

@@ -29,6 +29,8 @@ static inline bool cnf_status_differs(const CnfStatus *s) {
 /* A name or address by which "dhetcd cnf" finds the node; NULL if it has no valid one. */
 const char *cnf_node_label(const CnfNode *node);
 
+bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
+
 /* The addresses in etcd's member list now. Connects to etcd if the job has not done so. */
 int member_addresses(Work *w, char ***ret) _must_check_;
 

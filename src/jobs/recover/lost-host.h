@@ -37,3 +37,5 @@ int lost_host_catch_up(Work *w, char **reterr) _must_check_;
 int lost_host_follow(Work *w, char **reterr) _must_check_;
 /* The same again and again, whenever a host accepts connections, until none is left. */
 int lost_host_watch(Work *w, char **reterr) _must_check_;
+/* For a restore or rescue that is stuck: stops the members that it has left out and that have returned. */
+void lost_host_stop_left_out(Work *w);

@@ -116,6 +116,18 @@ int lost_host_follow(Work *w, char **reterr) {
         return 0;
 }
 
+static bool was_left_out(Work *w, const Host *h) {
+        return h->role == ROLE_LEFT;
+}
+
+void lost_host_stop_left_out(Work *w) {
+        bool failed;
+
+        /* The list has them from the point of no return on. Whatever fails here is tried again with the job. */
+        if (job_traits(w->request->kind)->leaves_out && w->etcd)
+                (void) (follow_listed(w, was_left_out, &failed, NULL) < 0);
+}
+
 /* ---- watching ---- */
 
 static bool accepts_ssh(Work *w, const Host *h) {

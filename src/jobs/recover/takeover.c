@@ -185,7 +185,7 @@ static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
                         return txn_end(w->transaction, TXN_REFUSED, error_text(why, r), reterr);
                 if (r == -ENOMEM || now_boot() >= deadline)
                         return stuck(w, r, error_text(why, r), reterr);
-                work_progress(w, "retried: %s", error_text(why, r));
+                work_progress(w, "retrying: %s", error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
                 if (r < 0)
                         return r;

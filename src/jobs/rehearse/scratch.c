@@ -15,8 +15,6 @@
 #include "jobs/core/retry.h"
 #include "jobs/install/cnf-status.h"
 
-#define OTHER_CLIENT_PORT 12379U
-
 /* ---- the client port ---- */
 
 static bool is_loopback(const char *host) {
@@ -56,13 +54,6 @@ static bool may_have_been_member(const Host *node) {
         return node->facts.has_config || address_was_member(node->address);
 }
 
-static bool is_host_of_job(const Work *w, const CnfNode *node) {
-        STRV_FOREACH (address, node->addresses)
-                if (work_find_host(w, *address))
-                        return true;
-        return false;
-}
-
 /* Nobody has seen the client folders of the installation's other hosts. */
 static bool job_has_all_hosts(const Work *w) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
@@ -72,21 +63,39 @@ static bool job_has_all_hosts(const Work *w) {
                 return false;
 
         for (size_t i = 0; i < nodes->n; i++)
-                if (!is_host_of_job(w, nodes->items + i))
+                if (!cnf_node_is_in_job(w, nodes->items + i))
                         return false;
         return true;
+}
+
+static bool a_node_listens(const Work *w, uint16_t port) {
+        FOREACH_HOST (node, w, HOSTS_NEW)
+                for (size_t i = 0; i < json_array_size(node->facts.listening); i++)
+                        if (json_integer_value(json_array_get(node->facts.listening, i)) == port)
+                                return true;
+        return false;
+}
+
+/* Returns the first port that is free on all new nodes. If none is, etcd's start reports that. */
+static uint16_t other_client_port(const Work *w) {
+        static const uint16_t ports[] = { SCRATCH_CLIENT_PORTS };
+
+        for (size_t i = 0; i < ELEMENTSOF(ports); i++)
+                if (!a_node_listens(w, ports[i]))
+                        return ports[i];
+        return ports[0];
 }
 
 uint16_t scratch_choose_port(const Work *w, const View *v) {
         FOREACH_VIEW_HOST (h, v)
                 if (!clients_know_only_members(v, h))
-                        return OTHER_CLIENT_PORT;
+                        return other_client_port(w);
 
         FOREACH_HOST (node, w, HOSTS_NEW)
                 if (may_have_been_member(node))
-                        return OTHER_CLIENT_PORT;
+                        return other_client_port(w);
 
-        return job_has_all_hosts(w) ? DH_ETCD_CLIENT_PORT : OTHER_CLIENT_PORT;
+        return job_has_all_hosts(w) ? DH_ETCD_CLIENT_PORT : other_client_port(w);
 }
 
 /* ---- the configuration ---- */

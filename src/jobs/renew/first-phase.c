@@ -18,25 +18,6 @@ static json_t *member_list(const Work *w) {
         return list;
 }
 
-static int copy_package(const char *from, const char *to, char **reterr) {
-        _cleanup_free_ char *data = NULL;
-        size_t size;
-        int r;
-
-        if (!from || !to)
-                return -ENOMEM;
-
-        r = read_file(from, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
-        if (r < 0)
-                return fail_to_read(reterr, r, from, PACKAGE_SIZE_MAX);
-
-        r = write_file_durable(to, data, size, 0600, (uid_t) -1, (gid_t) -1);
-        explicit_bzero(data, size);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be written: %s", to, strerror(-r));
-        return 0;
-}
-
 int first_phase_find(const Work *w, json_t **ret, char **reterr) {
         _cleanup_json_ json_t *record = NULL, *members = member_list(w);
         int r;
@@ -69,7 +50,7 @@ int first_phase_keep(const Work *w, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = copy_package(package, FIRST_PHASE_PACKAGE, reterr);
+        r = package_copy(package, FIRST_PHASE_PACKAGE, 0600, reterr);
         if (r < 0)
                 return r;
 
@@ -79,7 +60,7 @@ int first_phase_keep(const Work *w, char **reterr) {
 int first_phase_take(const Work *w, char **reterr) {
         _cleanup_free_ char *package = work_package_path(w);
 
-        return copy_package(FIRST_PHASE_PACKAGE, package, reterr);
+        return package_copy(FIRST_PHASE_PACKAGE, package, 0600, reterr);
 }
 
 int first_phase_forget(char **reterr) {

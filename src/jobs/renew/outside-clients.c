@@ -7,13 +7,6 @@
 
 #define UNPACK "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
 
-static bool is_in_job(const Work *w, const CnfNode *node) {
-        STRV_FOREACH (address, node->addresses)
-                if (work_find_host(w, *address) || address_is_local(*address) > 0)
-                        return true;
-        return false;
-}
-
 int outside_hosts(const Work *w, char **ret) {
         _cleanup_(cnf_status_done) CnfStatus cnf = {};
         _cleanup_strv_ char **names = NULL;
@@ -28,7 +21,7 @@ int outside_hosts(const Work *w, char **ret) {
         }
 
         for (const CnfNode *node = cnf.nodes->items; node < cnf.nodes->items + cnf.nodes->n; node++) {
-                if (is_in_job(w, node))
+                if (cnf_node_is_in_job(w, node))
                         continue;
 
                 r = strv_append(&names, cnf_node_label(node) ?: "a node without a valid name");

@@ -67,8 +67,12 @@ static int wait_for_revision(Work *w, const Round *round, Hashed *voter, char **
         }
 }
 
+uint64_t hash_timeout(uint64_t db_size) {
+        return ETCD_TIMEOUT + db_size / HASH_BYTES_PER_SEC * USEC_PER_SEC;
+}
+
 static int hash_voters(Work *w, const View *v, Round *round, char **reterr) {
-        uint64_t timeout = ETCD_TIMEOUT + view_db_size(v) / HASH_BYTES_PER_SEC * USEC_PER_SEC;
+        uint64_t timeout = hash_timeout(view_db_size(v));
         const EtcdHash *first = NULL;
 
         for (Hashed *voter = round->voters; voter < round->voters + round->n; voter++) {

@@ -35,6 +35,8 @@ int view_gather_cluster(Work *w, const HostFacts *own, View *v, char **reterr) _
 
 /* Compares the data of the working voters at one revision, and marks the roster's hosts whose data differs. */
 int view_compare_data(Work *w, View *v) _must_check_;
+/* How long a member may take to hash a database of so many bytes. */
+uint64_t hash_timeout(uint64_t db_size);
 
 /* ---- gather-hosts.c ---- */
 

@@ -113,6 +113,10 @@ class Rehearse(RehearseCase):
             with self.filtered("dh2", "input", f"ip saddr {address(1)} tcp dport 12379 reject"):
                 self.assertIn(f"Not tried: TLS from the clients of {address(1)}", self.rehearse(address(2)))
 
+            self.sh("dh2", "systemd-run -q -u other --socket-property=ListenStream=12379 true")
+            self.addCleanup(self.sh, "dh2", "systemctl stop other.socket")
+            self.assertIn("will serve on port 22379", self.rehearse(address(2)))
+
     def test_schedule(self):
         self.addCleanup(self.new_lab)
         prepare_operators(self.lab)

@@ -2,14 +2,17 @@
 """dhetcd restore, and backups that are exported and verified."""
 
 import json
+import re
 import tarfile
 import unittest
 
-from support import CONF, FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, prepare_operators, states
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, LabCase, address, prepare_operators, states
+from upgrade import failing
 from dhlab import fingerprint
 
 CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
 CTL = "/usr/illumon/latest/bin/etcdctl.sh"
+TEXTFILES = "/var/lib/prometheus/node-exporter"
 KEY = "/schema/key-000000"
 BLOCK = "/etc/systemd/system/dh-etcd.service.d/zz-dhetcd-restore.conf"
 
@@ -203,12 +206,36 @@ class TwoClusters(RestoreCase):
         self.assert_restored(1)
 
 
+class StuckRestore(RestoreCase):
+    seconds = 70
+    lab_options = {"hosts": 3, "members": 3, "switches": {"ca": "same"}}
+
+    def test_a_member_returns_meanwhile(self):
+        """The restored member serves, but the job cannot end. Its next retry stops the member that has returned."""
+        backup = self.backup()
+        self.lab.cut_power("dh2")
+        self.lab.cut_power("dh3")
+        with failing(self.lab, "dh1", "*-restore-verify-*"):
+            self.restore("--others-are-off", backup, expect=STUCK)
+            job = self.newest_job()["job"]
+            self.lab.boot("dh2", wait=False)
+            self.wait("dh2 accepts logins", self.lab.host("dh2").reachable)
+            self.run_dhetcd("recover", job, expect=STUCK)
+            self.assertEqual((self.unit("dh2"), self.unit("dh2", "is-enabled")), ("inactive", "disabled"))
+        self.run_dhetcd("recover", job)
+        self.assert_restored(1)
+
+
 class Export(RestoreCase):
     """A backup is all that is needed."""
 
     seconds = 50
     lab_options = {"hosts": 2, "members": 2, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
     ARCHIVE = "/root/backup.tar"
+
+    def backup_metric(self, which):
+        metrics = self.lab.read("dh1", f"{TEXTFILES}/dhetcd.prom")
+        return float(re.search(rf"(?m)^dhetcd_last_{which}_backup_timestamp_seconds (.*)", metrics)[1])
 
     def test_1_export_and_verify(self):
         self.lab.exec("dh1", ["install", "-d", "/srv/backups"])
@@ -231,13 +258,19 @@ class Export(RestoreCase):
         kept = {p.name for p in self.lab.host("dh1").path("/srv/backups").iterdir()}
         self.assertTrue({job, "0badcafe"} <= kept and first not in kept, kept)
 
+        self.lab.exec("dh1", ["install", "-d", TEXTFILES])
+        self.lab.exec("dh1", ["systemctl", "restart", "dhetcdd"])  # its sandbox allows the folder only if it exists
         self.run_dhetcd("backup", "--verify")
         self.assertIn(f"and verified: job {job}", self.run_dhetcd("doctor"))
+        made = self.backup_metric("good")
+        self.assertAlmostEqual(made, self.job(job)["queued_usec"] / 1e6, delta=60)
+        self.assertEqual(self.backup_metric("verified"), made)
         self.lab.exec("dh1", ["dd", "if=/dev/urandom", f"of=/srv/backups/{job}/etcd.snapshot", "bs=1", "count=8",
                               "seek=9000", "conv=notrunc"])
         self.assertIn("is damaged", self.run_dhetcd("backup", "--verify", job, expect=REFUSED))
         self.assertIn("is damaged", self.restore(job, expect=REFUSED))
         self.assertNotIn(job, self.run_dhetcd("doctor"))
+        self.assertLess(self.backup_metric("good"), made)
         self.assertIn("is neither a snapshot", self.restore("/etc/passwd", expect=REFUSED))
 
     def test_2_copied_database(self):
