@@ -72,7 +72,8 @@ static bool is_below_top(const char *path) {
  * half, a link may lead only to where the vendor's own client files are. */
 static int check_absolute_link(const char *path, const char *target, char **reterr) {
         if (strstr(target, "/.."))
-                return refuse(reterr, path, "is a symbolic link with \"..\" in its absolute target");
+                return refuse(reterr, path,
+                              "is a symbolic link with \"..\" in its absolute target, which is not allowed");
         if (path_is_below(path, PACKAGE_TOP "/client") && !path_is_below(target, DH_SYSCONFIG_DIR) &&
             !path_is_below(target, "/etc/sysconfig/illumon.d/etcd"))
                 return refuse(reterr, path, "is a symbolic link that points outside " DH_SYSCONFIG_DIR);
@@ -88,7 +89,7 @@ static int check_link(const char *path, const char *target, char **reterr) {
         for (const char *p = strchr(path, '/'); p && (p = strchr(p + 1, '/'));)
                 above++;
         if (!target || *target == '\0' || !is_plain_ascii(target) || strlen(target) > PATH_LENGTH_MAX)
-                return refuse(reterr, path, "is a symbolic link with no usable target");
+                return refuse(reterr, path, "is a symbolic link whose target is empty or invalid");
         if (*target == '/')
                 return check_absolute_link(path, target, reterr);
 

@@ -58,8 +58,8 @@ static int staging_open(const char *path, Staging *ret, char **reterr) {
         if (ret->fd < 0 || fstat(ret->fd, &st) < 0)
                 return fail(reterr, -errno, "%s/" STAGING " cannot be opened: %s", parent, strerror(errno));
         if (st.st_uid != geteuid() || (st.st_mode & 0777) != 0700)
-                return fail(reterr, -EPERM, "%s/" STAGING " was replaced by another process; see: ls -la %s", parent,
-                            parent);
+                return fail(reterr, -EPERM, "another process has replaced the directory %s/" STAGING "; see: ls -la %s",
+                            parent, parent);
         return 0;
 }
 

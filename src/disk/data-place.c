@@ -193,8 +193,8 @@ char *data_place_difference(const json_t *was) {
                 return owner_difference(was, is);
         if (parent && state_in(was) == DATA_DIRECTORY_ABSENT && holds_only_what_was_moved_aside(path))
                 return NULL;
-        if (parent)
-                return format("%s %s", path, state_in(is) == DATA_DIRECTORY_ABSENT ? "no longer exists" : "is new");
+        if (parent && state_in(was) == DATA_DIRECTORY_ABSENT)
+                return format("%s is new", path);
         return format("%s was %s and is now %s", path, data_directory_state_to_string(state_in(was)),
                       data_directory_state_to_string(state_in(is)));
 }

@@ -21,7 +21,7 @@ static const Row rows[] = {
           { -EOPNOTSUPP, "authentication is disabled in this cluster", .auth_off = true } },
         { ANY_CODE, "authentication failed", { -EACCES, "the user name or password is wrong" } },
         { ANY_CODE, "invalid auth token", { -EACCES, "the login is no longer valid", .login = true } },
-        { ANY_CODE, "user name is empty", { -EACCES, "the call needs a login", .login = true } },
+        { ANY_CODE, "user name is empty", { -EACCES, "the request needs a login", .login = true } },
         { ANY_CODE, "revision of auth store is old", { -EACCES, "the login is outdated", .login = true } },
         { ANY_CODE, "user name not found", { -EACCES, "the user does not exist" } },
         { ANY_CODE, "permission denied", { -EACCES, "the user is not permitted to do this" } },
@@ -54,15 +54,15 @@ static const Row rows[] = {
           { -EREMOTEIO, "the database is full: compact, defragment, then disarm the alarm" } },
         { GRPC_UNKNOWN, "context deadline exceeded", { -ETIMEDOUT, "the request timed out" } },
 
-        { GRPC_CANCELLED, NULL, { -ECONNRESET, "the member aborted the call" } },
+        { GRPC_CANCELLED, NULL, { -ECONNRESET, "the etcd member aborted the request" } },
         { GRPC_DEADLINE_EXCEEDED, NULL, { -ETIMEDOUT, "the request timed out" } },
         { GRPC_PERMISSION_DENIED, NULL, { -EACCES, "the user is not permitted to do this" } },
-        { GRPC_UNIMPLEMENTED, NULL, { -EOPNOTSUPP, "this version of etcd does not support the call" } },
-        { GRPC_UNAVAILABLE, NULL, { -EHOSTDOWN, "the member cannot serve the call now" } },
-        { GRPC_UNAUTHENTICATED, NULL, { -EACCES, "the call needs a login", .login = true } },
+        { GRPC_UNIMPLEMENTED, NULL, { -EOPNOTSUPP, "this version of etcd does not support the request" } },
+        { GRPC_UNAVAILABLE, NULL, { -EHOSTDOWN, "the member cannot serve the request now" } },
+        { GRPC_UNAUTHENTICATED, NULL, { -EACCES, "the request needs a login", .login = true } },
 };
 
-static const GrpcError other = { -EREMOTEIO, "the call failed" };
+static const GrpcError other = { -EREMOTEIO, "the request failed" };
 
 const GrpcError *grpc_error_lookup(unsigned code, const char *message) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {

@@ -181,8 +181,8 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
         int r = json_file_read(files->result, &result, reterr);
 
         if (r == -ENOENT)
-                return fail(reterr, -EIO, "the call ended without an answer: %s; on that host, see: journalctl -u %s",
-                            how, unit);
+                return fail(reterr, -EIO,
+                            "dhetcd-host exited without a result: %s; on that host, see: journalctl -u %s", how, unit);
         if (r < 0)
                 return r;
         return method_answer(result, ret, reterr);

@@ -34,12 +34,13 @@ int window_check(Work *w, const char *step, char **reterr) {
         if (needed == 0)
                 return 0;
         if (w->request->deadline <= now)
-                return fail(reterr, -ETIME, "the window has ended; try again with a longer one, or without --until");
+                return fail(reterr, -ETIME,
+                            "the maintenance window has ended; try again with a later --until, or without it");
         left = (w->request->deadline - now) / USEC_PER_SEC;
         if (needed > left)
                 return fail(reterr, -ETIME,
-                            "the window is too short: from \"%s\" to the %spromotion takes about %" PRIu64
-                            " s, and %" PRIu64 " s are left. Try again with a longer one, or without --until",
+                            "the maintenance window is too short: from \"%s\" to the %spromotion takes about %" PRIu64
+                            " s, and %" PRIu64 " s are left. Try again with a later --until, or without it",
                             step, w->request->nodes[1] ? "last " : "", needed, left);
         return 0;
 }
@@ -60,5 +61,6 @@ int window_arm(const Work *w) {
 char *window_canceled(const Work *w) {
         if (w->request->deadline == 0 || now_real() < w->request->deadline)
                 return NULL;
-        return strdup("the window ended before the node was promoted; try again with a longer one, or without --until");
+        return strdup("the maintenance window ended before the node was promoted; try again with a later --until, or "
+                      "without it");
 }

@@ -131,7 +131,7 @@ static int wait_for_task(const Task *task, uint64_t deadline, char **reterr) {
                 if (ended < 0 && errno != EINTR)
                         return -errno;
                 if (ended > 0 && status != 0)
-                        return fail(reterr, -ECHILD, "its process ended without an answer");
+                        return fail(reterr, -ECHILD, "the process that ran this check exited without a result");
                 if (ended > 0)
                         return 0;
                 if (now_boot() >= deadline)

@@ -296,7 +296,8 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **r
                         r = record(t, "failed", i, r, why, reterr);
                         return r < 0 ? r : txn_end(t, TXN_FAILED, why, reterr);
                 }
-                text = format("the job has passed its point of no return, but the step \"%s\" fails: %s",
+                text = format("the job has passed its point of no return and must be completed, but the step \"%s\" "
+                              "keeps failing: %s",
                               t->steps[i]->title, error_text(why, r));
                 if (!text)
                         return -ENOMEM;

@@ -60,7 +60,7 @@ static int run_job(Work *w, TxnState *ret, char **reterr) {
 
         r = window_arm(w);
         if (r < 0)
-                return fail(reterr, r, "no timer could be set for the end of the window: %s", strerror(-r));
+                return fail(reterr, r, "no timer could be set for the end of the maintenance window: %s", strerror(-r));
         r = txn_run(w->transaction, reterr);
         if (r < 0)
                 return r;

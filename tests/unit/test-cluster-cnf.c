@@ -170,8 +170,8 @@ static void test_refused(void **state) {
         refuse(ONE, "true", NULL, "neither");
         refuse(ONE, "10.0.0.2", "FQDN", "DH_NODE_n_ADDRESS");
         refuse("DH_NODE_1_ROLE_ETCD=true\n", "10.0.0.2", NULL, "--host-key=");
-        refuse("DH_NODE_1_ROLE_ETCD=true\n", "10.0.0.2", "ROLE_X", "no key");
-        refuse("DH_NODE_1_ROLE_ETCD=true\n", "10.0.0.2", "a b", "no key");
+        refuse("DH_NODE_1_ROLE_ETCD=true\n", "10.0.0.2", "ROLE_X", "not a node key");
+        refuse("DH_NODE_1_ROLE_ETCD=true\n", "10.0.0.2", "a b", "not a node key");
         refuse("", "10.0.0.2", NULL, "no node");
         refuse("# nothing\n", "", NULL, "no node");
         refuse("DH_NODE_COUNT=1\n" ONE, "10.0.0.2", NULL, "DH_NODE_COUNT");

@@ -86,12 +86,12 @@ static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
         if (n < 0)
                 return fail(reterr, -errno, "%s cannot be read: %s", s->real, strerror(errno));
         if (++s->links > LINKS_MAX || (size_t) n >= sizeof(target))
-                return fail(reterr, -ELOOP, "%s is a dangling symbolic link", s->real);
+                return fail(reterr, -ELOOP, "%s has too many levels of symbolic links", s->real);
         target[n] = '\0';
 
         strcpy(rest, s->left);
         if ((size_t) snprintf(s->left, sizeof(s->left), "%s/%s", target, rest) >= sizeof(s->left))
-                return fail(reterr, -ENAMETOOLONG, "%s has too many levels of symbolic links", s->real);
+                return fail(reterr, -ENAMETOOLONG, "%s resolves to a path that is too long", s->real);
         if (target[0] == '/')
                 s->real[0] = '\0';
         else

@@ -76,5 +76,5 @@ void print_rehearsal(const json_t *rehearsal, char *const *nodes) {
         else if (streq(json_get_string(rehearsal, "state"), "succeeded"))
                 fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
         else
-                fprintf(stderr, "Last rehearsed: %s, and it failed; see: dhetcd show %s\n", when ?: "?", job);
+                fprintf(stderr, "Last rehearsed: %s, without success; see: dhetcd show %s\n", when ?: "?", job);
 }

@@ -294,7 +294,7 @@ static int check_schedule_date(const json_t *schedule, const char *node) {
         if (r == 0 || date > now + USEC_PER_SEC)
                 return report_missed(node, on, "that date passed more than a minute ago");
         if (window_is_over(json_get_string(schedule, "until"), date))
-                return report_missed(node, on, "its window has ended");
+                return report_missed(node, on, "its maintenance window has ended");
         return EXIT_DONE;
 }
 

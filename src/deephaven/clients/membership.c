@@ -30,7 +30,7 @@ static int add_node(Membership *m, const json_t *node, bool left, char **reterr)
         if (m->n_nodes == NODES_MAX)
                 return fail(reterr, -E2BIG, "The request names more than %u nodes", NODES_MAX);
         if (!address)
-                return fail(reterr, -EINVAL, "A node of the request has no address");
+                return fail(reterr, -EINVAL, "One of the nodes in the request has no address");
 
         n = m->nodes + m->n_nodes++;
         *n = (Node){

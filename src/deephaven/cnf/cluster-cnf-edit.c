@@ -18,7 +18,8 @@ int cluster_cnf_role(const char *text, char **ret, char **reterr) {
         bool value = streq(text + n, "") || streq(text + n, "=true");
 
         if (n == 0 || n > ROLES_MAX || (!value && !streq(text + n, "=false")))
-                return fail(reterr, -EINVAL, "'%s' is not a valid role; write it as QUERY or QUERY=false", SHORT(text));
+                return fail(reterr, -EINVAL, "'%s' is not a valid role; use ROLE or ROLE=false, for example QUERY",
+                            SHORT(text));
         if (strncmp(text, "ETCD", n) == 0 && n == 4 && !value)
                 return fail(reterr, -EINVAL, "ETCD=false is not allowed, because the added nodes are etcd nodes");
         *ret = format("%.*s=%s", (int) n, text, value ? "true" : "false");

@@ -184,7 +184,7 @@ int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, c
         if (r < 0)
                 return r;
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id },
-                  "Job %s: etcd node %s was added to the job, requested by %s", j->id, text, j->user ?: "?");
+                  "Job %s: the job now also includes etcd node %s, at the request of %s", j->id, text, j->user ?: "?");
         *ret = j;
         return 1;
 }

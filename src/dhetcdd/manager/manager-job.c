@@ -143,10 +143,10 @@ void manager_follow_jobs(Manager *m) {
                 _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, m->jobs_dir, j->id);
                 bool watches = job_traits(j->kind)->leaves_out;
 
+                if (watches && (j->state == JOB_STUCK || !job_state_is_open(j->state)))
+                        pass_news_on(m, j);
                 if (job_state_is_open(j->state) || j->state == JOB_STUCK)
                         continue;
-                if (watches)
-                        pass_news_on(m, j);
                 if (!path || path_exists(path) <= 0 ||
                     job_unit_message(m->bus, j, watches ? "watch" : "follow", &message) < 0)
                         continue;

@@ -26,7 +26,8 @@ static int run_program(const char *const *argv, char **ret_output, char **reterr
         if (r < 0)
                 return fail(reterr, r, "%s cannot be run: %s", argv[0], strerror(-r));
         if (r > 0)
-                return fail(reterr, -EREMOTEIO, "\"%s %s\" failed with status %d on the copy", argv[0], argv[1], r);
+                return fail(reterr, -EREMOTEIO, "\"%s %s\" failed with status %d on the copy of etcd's database",
+                            argv[0], argv[1], r);
         return 0;
 }
 
@@ -79,16 +80,17 @@ static int replace_database(int original, const struct stat *old, char **reterr)
         int r;
 
         if (fd < 0)
-                return fail(reterr, -errno, "the copy cannot be opened: %s", strerror(errno));
+                return fail(reterr, -errno, "the copy of etcd's database cannot be opened: %s", strerror(errno));
 
         (void) (fchown(fd, (uid_t) -1, old->st_gid) < 0); /* etcd's user need not be in that group */
         (void) (xattrs_copy(original, fd) < 0);
         if (fchmod(fd, old->st_mode & 0777) < 0 || fsync(fd) < 0 || fstat(fd, &new) < 0)
-                return fail(reterr, -errno, "the copy cannot be written to the disk: %s", strerror(errno));
+                return fail(reterr, -errno, "the copy of etcd's database cannot be written to the disk: %s",
+                            strerror(errno));
 
         r = rename_durable(COPY, DATABASE);
         if (r < 0)
-                return fail(reterr, r, "the copy cannot be put in place: %s", strerror(-r));
+                return fail(reterr, r, "the copy of etcd's database cannot be put in place: %s", strerror(-r));
 
         printf("The database file had %jd KiB, and now has %jd KiB.\n", (intmax_t) old->st_size >> 10,
                (intmax_t) new.st_size >> 10);

@@ -97,7 +97,7 @@ int set_timer_run(const Call *c, json_t **ret, char **reterr) {
         int r;
 
         if (!node || address_check(node) < 0 || (schedule && (!on || !add_timer_takes(on))))
-                return fail(reterr, -EINVAL, "SetTimer needs the address of a node, and a schedule needs a valid date");
+                return fail(reterr, -EINVAL, "the node's address or the schedule's date is invalid");
         timer = add_timer_name(node);
         if (!timer)
                 return -ENOMEM;

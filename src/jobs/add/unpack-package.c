@@ -8,8 +8,6 @@
 
 #include "unpack-package.h"
 
-#include <assert.h>
-
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "jobs/steps/finish.h"
@@ -49,24 +47,19 @@ static unsigned place_in_package(Work *w, const Host *node) {
 
 static int unpack_on_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
-        _cleanup_json_ json_t *membership = NULL, *values = NULL;
-        int r;
+        _cleanup_json_ json_t *values = NULL;
 
         values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state",
                            "existing");
         if (!number || !values)
                 return -ENOMEM;
 
-        r = nodes_membership(w, NODES_DURING_JOB, &membership);
-        if (r < 0)
-                return r;
-
         const UnpackRequest request = {
                 .number = number,
                 .values = values,
-                .settings = w->shared_settings,
+                .settings = json_object_get(w->unpacking, "settings"),
                 .rehearsal = job_traits(w->request->kind)->rehearses,
-                .membership = membership,
+                .membership = json_object_get(w->unpacking, "membership"),
         };
         return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
 }
@@ -141,26 +134,30 @@ static int begin_on_host(Work *w, Host *h, char **reterr) {
         return r;
 }
 
-/* Does the work on all hosts, with the members' settings at hand. The work reads the facts of all hosts, so it must not
- * refresh any. */
-static int on_hosts_with_settings(Work *w, HostWork work, char **reterr) {
+/* Gathers the arguments of Unpack once: a host takes a call for a repetition only if its request is the same. */
+static int gather_arguments(Work *w, char **reterr) {
+        _cleanup_json_ json_t *settings = NULL, *membership = NULL;
         const Host *source = settings_source(w);
         int r;
 
-        assert(!w->shared_settings);
-
+        if (w->unpacking)
+                return 0;
         if (!source)
                 return fail(reterr, -EUCLEAN, "no member's %s can be read; see: dhetcd doctor", DH_ETCD_CONFIG);
 
-        r = host_settings(source->client, w->job, CALL_TIMEOUT, &w->shared_settings, reterr);
+        r = host_settings(source->client, w->job, CALL_TIMEOUT, &settings, reterr);
         if (r < 0)
                 return r;
 
-        r = on_hosts(w, NULL, work, reterr);
-        json_decref(TAKE_PTR(w->shared_settings));
-        return r;
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        w->unpacking = json_pack("{sO sO}", "settings", settings, "membership", membership);
+        return w->unpacking ? 0 : -ENOMEM;
 }
 
+/* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
 static int unpack_apply(void *world, char **reterr) {
         Work *w = world;
         int r;
@@ -168,7 +165,12 @@ static int unpack_apply(void *world, char **reterr) {
         if (txn_recall(w->transaction, UNPACKED_EARLY))
                 return 0;
 
-        r = on_hosts_with_settings(w, prepare_host, reterr);
+        r = gather_arguments(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = on_hosts(w, NULL, prepare_host, reterr);
+        json_decref(TAKE_PTR(w->unpacking));
         if (r < 0)
                 return r;
 
@@ -198,12 +200,16 @@ int unpack_begin(Work *w, char **reterr) {
         if (was_unpacked(w))
                 return 0;
 
-        /* The requests must equal those that the step will send, which have the members' new trust. */
+        /* The step will send the members' facts as they are with their new trust. */
         r = on_hosts(w, is_member, describe_host, reterr);
         if (r < 0)
                 return r;
 
-        return on_hosts_with_settings(w, begin_on_host, reterr);
+        r = gather_arguments(w, reterr);
+        if (r < 0)
+                return r;
+
+        return on_hosts(w, NULL, begin_on_host, reterr);
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {

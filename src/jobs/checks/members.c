@@ -36,7 +36,8 @@ static void report_strangers(Examiner *e) {
                                 "%s, an endpoint of this host's root client, answers as member %" PRIx64
                                 " of cluster %" PRIx64 ", which is not in the member list of %s, %" PRIx64,
                                 s->url, s->member_id, s->cluster_id,
-                                c->id_is_own ? "this host's cluster" : "the cluster that answered first",
+                                c->id_is_own ? "this host's cluster"
+                                             : "the cluster of the first endpoint that answered",
                                 c->list->cluster_id);
                 if (c->id_is_own && has_address)
                         finding_command(f, address,

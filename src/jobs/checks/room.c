@@ -104,7 +104,7 @@ void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         f = finding_add(e, m->address, NULL,
                         "the database has %" PRIu64 " MiB, and etcd refuses all writes at %" PRIu64 " MiB",
                         m->metrics.size / MIB, m->metrics.quota / MIB);
-        finding_command(f, NULL, "dhetcd defrag --compact # discards the history; or raise quota-backend-bytes");
+        finding_command(f, NULL, "dhetcd defrag --compact # discards the keys' history; or raise quota-backend-bytes");
         if (f)
                 finding_message(f,
                                 "%s: %s. Shrink it with \"dhetcd defrag --compact\", or raise quota-backend-bytes in "

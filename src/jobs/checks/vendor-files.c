@@ -118,7 +118,7 @@ static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, c
                 char *const *addresses;
         } faults[] = {
                 { "remove", "has etcd nodes that are not members", strangers },
-                { "add", "has no etcd node for these members", missing },
+                { "add", "does not list these members as etcd nodes", missing },
         };
 
         if (!add || !remove) {

@@ -17,7 +17,7 @@ static char *explain_alarm(const char *type, const char *on, int64_t revision) {
         on = on ?: "a member";
         if (streq(type, "NOSPACE"))
                 return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
-                              "writes. To discard the history, free the space and clear the alarm: dhetcd defrag "
+                              "writes. To discard the keys' history, free the space and clear the alarm: dhetcd defrag "
                               "--compact. If a job has locked the hosts, run instead: " DH_ETCDCTL " compact %" PRId64
                               "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL " alarm disarm",
                               on, revision);

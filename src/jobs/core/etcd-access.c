@@ -94,7 +94,7 @@ int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
         if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
                 return fail(reterr, -ENOENT,
                             "this host has no etcd root client: %s does not exist. Start the job on a host that has "
-                            "it, usually a node with an etcd member",
+                            "this folder, usually a node with an etcd member",
                             DH_ROOT_CLIENT_DIR);
 
         free(w->access.cluster_id);
@@ -256,6 +256,16 @@ int work_open_etcd(Work *w, char **reterr) {
                                             .cancel_fd = w->cancel_fd },
                             &w->etcd, reterr);
         return r < 0 ? r : work_set_voters(w);
+}
+
+int work_forget_member_ids(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                if (!host_is_member(h) || !h->client_url)
+                        continue;
+                h->client_url[strcspn(h->client_url, "#")] = '\0';
+                h->member_id = 0;
+        }
+        return work_set_voters(w);
 }
 
 int work_set_voters(Work *w) {

@@ -115,7 +115,7 @@ Work *work_free(Work *w) {
         step_list_done(&w->steps);
         request_free((Request *) w->request);
         config_free(w->config);
-        json_decref(w->shared_settings);
+        json_decref(w->unpacking);
         backup_free(w->backup);
         free(w->taken_over_from);
         free(w->job);

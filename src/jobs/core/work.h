@@ -49,12 +49,12 @@ struct Work {
         uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */
 
         /* What the preflight and the backup have found. */
-        size_t present;          /* members of the cluster, where all of the nodes vote already; else 0 */
-        const char *needless;    /* why no further step has anything to do, static; or NULL */
-        json_t *shared_settings; /* a member's answer to Settings, with secrets, during "unpack"; owned */
-        struct Backup *backup;   /* the one that is proved or restored; owned */
-        uint64_t db_size;        /* bytes of the largest member's database */
-        uint64_t copy_rate;      /* how fast they were read, bytes a second; 0: not known yet */
+        size_t present;        /* members of the cluster, where all of the nodes vote already; else 0 */
+        const char *needless;  /* why no further step has anything to do, static; or NULL */
+        json_t *unpacking;     /* { "settings", "membership" } for Unpack, with secrets, until "unpack" ends; owned */
+        struct Backup *backup; /* the one that is proved or restored; owned */
+        uint64_t db_size;      /* bytes of the largest member's database */
+        uint64_t copy_rate;    /* how fast they were read, bytes a second; 0: not known yet */
 };
 
 /* Reads job.json and configuration; no connection is made yet. */

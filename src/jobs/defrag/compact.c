@@ -10,7 +10,7 @@
 #include "jobs/core/hosts.h"
 
 #define COMPACTED "compacted" /* a note in the log: the revision, written before etcd is asked */
-#define NOT_REQUESTED "the history is discarded only with --compact"
+#define NOT_REQUESTED "the keys' old revisions are discarded only with --compact"
 
 static int compact_check(void *world, char **reterr) {
         const Work *w = world;
@@ -63,7 +63,7 @@ static int compact_apply(void *world, char **reterr) {
                         return r;
         }
 
-        work_progress(w, "the history before revision %" PRId64 " is discarded", newest);
+        work_progress(w, "the keys' history before revision %" PRId64 " is discarded", newest);
         return 0;
 }
 
@@ -82,7 +82,7 @@ static void compact_foresee(void *world, StepForecast *f) {
 
         f->skipped = !w->request->compact;
         f->why = f->skipped ? NOT_REQUESTED
-                            : "all keys keep their present values; a client that watches or reads from an older "
+                            : "all keys keep their current values; a client that watches or reads from an older "
                               "revision gets an error";
 }
 
@@ -90,7 +90,7 @@ const Step step_compact = {
         .name = "compact",
         .title = "Discarding the history of all keys",
         .asks = CHANGES_MEMBERS,
-        .undoes = "the history is not restored, but the backup has it",
+        .undoes = "discarded revisions are not restored, but the backup has them",
         .foresee = compact_foresee,
         .check = compact_check,
         .apply = compact_apply,

@@ -89,7 +89,7 @@ static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
         if (!w->request->compact && !fits_quota(m->status.db_size_in_use, quota))
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64
-                           " MiB. That shrinks only if the history is discarded: dhetcd defrag --compact",
+                           " MiB. That shrinks only if the keys' history is discarded: dhetcd defrag --compact",
                            h->address, m->status.db_size_in_use / MIB, quota / MIB);
 }
 
@@ -181,7 +181,7 @@ static int defrag_probe_apply(void *world, char **reterr) {
                 w->needless = LITTLE_GAIN;
                 return note_summary(w, reterr,
                                     "nothing was changed, because " LITTLE_GAIN
-                                    ". To discard the history first: dhetcd defrag --compact");
+                                    ". To discard the keys' history first: dhetcd defrag --compact");
         }
 
         r = chosen > 0 ? check_quorum(w, reterr) : 0;

@@ -53,7 +53,7 @@ static int find_cause(const Work *w, const View *v, json_t **ret) {
                                             " MiB. %s: dhetcd defrag --compact",
                                             h->address, m->status.db_size / MIB, quota / MIB,
                                             w->request->compact ? "Delete keys, or raise quota-backend-bytes; then run"
-                                                                : "Discard the history too");
+                                                                : "Discard the keys' history too");
                         return 1;
                 }
         }

@@ -38,8 +38,10 @@ static void report_return(Work *w, const Host *h, Converged what, TxnState state
 
         if (what == CONVERGED_NOTHING)
                 return;
-        work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is back, and was updated to the outcome of job %s: %s",
-                   h->address, w->job, txn_state_to_string(state));
+        if (state != TXN_STUCK)
+                work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h,
+                           "%s is back, and was updated to the outcome of job %s: %s", h->address, w->job,
+                           txn_state_to_string(state));
         if (what != CONVERGED_STOPPED || !job_traits(w->request->kind)->leaves_out)
                 return;
 
@@ -123,9 +125,16 @@ static bool was_left_out(Work *w, const Host *h) {
 void lost_host_stop_left_out(Work *w) {
         bool failed;
 
-        /* The list has them from the point of no return on. Whatever fails here is tried again with the job. */
-        if (job_traits(w->request->kind)->leaves_out && w->etcd)
-                (void) (follow_listed(w, was_left_out, &failed, NULL) < 0);
+        /* The list has these members from the point of no return on. Whatever fails here is retried with the job. */
+        if (!job_traits(w->request->kind)->leaves_out || !w->etcd)
+                return;
+
+        /* The job may be stuck before it has learnt the restored cluster's IDs, and with a token of the old cluster. */
+        w->roster.etcd_cluster_id = 0;
+        if (work_forget_member_ids(w) < 0 || work_open_etcd(w, NULL) < 0)
+                return;
+
+        (void) (follow_listed(w, was_left_out, &failed, NULL) < 0);
 }
 
 /* ---- watching ---- */

@@ -147,7 +147,7 @@ static int follow_once(Work *w, char **reterr) {
                 return r;
         if (!t.outcome)
                 return fail(reterr, -EAGAIN,
-                            "%s took the job over and has not ended it; on that host, see: dhetcd show %s", t.by,
+                            "%s took the job over and is still working on it; on that host, see: dhetcd show %s", t.by,
                             w->job);
         if (!streq(t.outcome, "succeeded") && !streq(t.outcome, "rolled-back"))
                 return fail(reterr, -EBADMSG,

@@ -206,7 +206,7 @@ static int remove_lock_apply(void *world, char **reterr) {
 
 const Step step_remove_lock = {
         .name = "remove-lock",
-        .title = "Locking every host and taking a first snapshot",
+        .title = "Locking every host for this job, and saving its configuration",
         .refuses = true,
         .locks_all = true,
         .apply = remove_lock_apply,

@@ -101,8 +101,8 @@ static void warn_of_kept(Work *w, const Host *h, const json_t *folders) {
 
         if (names)
                 work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, h,
-                           "%s: these client folders keep their certificates, because the package has none for the "
-                           "same user from the same issuer: %s",
+                           "%s: the certificates of these client folders are not renewed, because the package has no "
+                           "certificate with a matching user and issuer: %s",
                            h->address, names);
 }
 

@@ -200,7 +200,7 @@ static int check_first_phase(Work *w, bool expired, char **reterr) {
                 return r;
         if (r == 0 && w->request->resumes)
                 return fail(reterr, -ENOENT,
-                            "this host has not done the first phase of a renewal for the present members. Run the "
+                            "this host has not done the first phase of a renewal for the current members. Run the "
                             "command on the host that did, or start over: dhetcd renew");
         if (r == 0)
                 return w->request->force ? note_flag(w, RENEWAL_FORCED, reterr) : 0;

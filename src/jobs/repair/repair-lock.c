@@ -32,7 +32,7 @@ static int repair_lock_apply(void *world, char **reterr) {
 
 const Step step_repair_lock = {
         .name = "repair-lock",
-        .title = "Locking every host and taking a first snapshot",
+        .title = "Locking every host for this job, and saving its configuration",
         .refuses = true,
         .locks_all = true,
         .apply = repair_lock_apply,

@@ -21,7 +21,7 @@ static int rescue_lock_apply(void *world, char **reterr) {
 
 const Step step_rescue_lock = {
         .name = "rescue-lock",
-        .title = "Locking this host and taking a first snapshot",
+        .title = "Locking this host for this job, and saving its configuration",
         .refuses = true,
         .apply = rescue_lock_apply,
 };

@@ -63,7 +63,7 @@ static void report_work(Work *w, const RescueView *v) {
         const char *path = v->facts.data_directory.path ?: "the data directory";
 
         line(w,
-             "It would stop %s, and keep the present data of %s in a folder whose name ends with "
+             "It would stop %s, and keep the current data of %s in a folder whose name ends with "
              ".dhetcd-JOB.rescue-data.",
              DH_ETCD_UNIT, path);
         if (w->backup)

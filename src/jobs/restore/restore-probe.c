@@ -211,7 +211,8 @@ static int plan_fresh_hosts(Work *w, View *v, char **reterr) {
                                     "this host has no etcd configuration, and the backup has none for %s", h->address);
                 else {
                         restore_say(w,
-                                    "Left out: %s, which has no etcd configuration; the backup has none for it either.",
+                                    "Left out: %s, because neither the host nor the backup has an etcd configuration "
+                                    "for it.",
                                     h->address);
                         leave_out(h, host);
                 }
@@ -340,8 +341,9 @@ static int restore_probe_apply(void *world, char **reterr) {
 
         w->db_size = view_db_size(&p.view);
         if (p.view.cluster.source != LIST_OF_QUORUM)
-                restore_say(w, "The cluster has no quorum, so the present data cannot be saved as a backup.");
-        restore_say(w, "Each member's present data is kept beside its data directory, and is never deleted.");
+                restore_say(w,
+                            "No quorum is reachable from this host, so the current data cannot be saved as a backup.");
+        restore_say(w, "Each member's current data is kept beside its data directory, and is never deleted.");
         if (!w->transaction)
                 return 0;
 

@@ -128,7 +128,9 @@ static int start_member(Work *w, Host *h, char **reterr) {
         if (!streq(h->facts.unit.load_state, "not-found"))
                 return 0;
 
-        return host_enable(h->client, w->job, step, &(EnableRequest){}, w->config->step_timeout_usec, reterr);
+        return host_enable(h->client, w->job, step,
+                           &(EnableRequest){ .stall_timeout = (int64_t) w->config->step_timeout_usec },
+                           w->config->step_timeout_usec, reterr);
 }
 
 int restore_finish_host(Work *w, Host *h, char **reterr) {
@@ -200,13 +202,7 @@ static int learn_members(Work *w, void *userdata, char **reterr) {
         if (!first)
                 return fail(reterr, -EHOSTDOWN, "no member is left in the job");
 
-        FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (!host_is_member(h) || !h->client_url)
-                        continue;
-                h->client_url[strcspn(h->client_url, "#")] = '\0';
-                h->member_id = 0;
-        }
-        r = work_set_voters(w);
+        r = work_forget_member_ids(w);
         if (r < 0)
                 return r;
         r = etcd_member_list(w->etcd, first->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
@@ -247,8 +243,8 @@ static int remember_summary(Work *w, const EtcdStatus *status, char **reterr) {
                 return -ENOMEM;
 
         return txn_remember(w->transaction, "summary",
-                            json_sprintf("the backup %s is restored, as cluster %" PRIx64 " with %zu member%s%s%s. "
-                                         "Deephaven's processes must be restarted now",
+                            json_sprintf("the backup %s is restored; the cluster has the ID %" PRIx64
+                                         " and %zu member%s%s%s. Deephaven's processes must be restarted now",
                                          w->request->rescue.snapshot, status->cluster_id, n, n == 1 ? "" : "s",
                                          silent ? "; unreachable, and started on their return: " : "", list),
                             reterr);

@@ -58,7 +58,7 @@ static int restore_lock_apply(void *world, char **reterr) {
 
 const Step step_restore_lock = {
         .name = "restore-lock",
-        .title = "Locking every host and taking a first snapshot",
+        .title = "Locking every host for this job, and saving its configuration",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .undoes = "every host is restored to its first snapshot, and unlocked",
         .refuses = true,
@@ -87,7 +87,7 @@ static void restore_stage_foresee(void *world, StepForecast *f) {
 
 const Step step_restore_stage = {
         .name = "restore-stage",
-        .title = "Restoring the backup beside each member's present data",
+        .title = "Restoring the backup beside each member's current data",
         .asks = CHANGES_MEMBERS,
         .undoes = "the restored data is deleted",
         .foresee = restore_stage_foresee,
@@ -97,9 +97,8 @@ const Step step_restore_stage = {
 /* ---- the present data ---- */
 
 static int restore_save_check(void *world, char **reterr) {
-        return has_quorum(world)
-                       ? 1
-                       : skip_step(reterr, "the cluster has no quorum; the members' data directories are kept");
+        return has_quorum(world) ? 1
+                                 : skip_step(reterr, "no quorum is reachable; the members' data directories are kept");
 }
 
 /* A cluster whose data is broken may give no snapshot, and is the one that needs a restore most. */
@@ -112,7 +111,7 @@ static int restore_save_apply(void *world, char **reterr) {
                 return fail(reterr, r, "%s", error_text(why, r));
         if (r < 0)
                 work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "The present data is kept only in the members' data directories, not as a backup: %s",
+                           "The current data is kept only in the members' data directories, not as a backup: %s",
                            error_text(why, r));
         return 0;
 }
@@ -126,7 +125,7 @@ static void restore_save_foresee(void *world, StepForecast *f) {
 
 const Step step_restore_save = {
         .name = "restore-save",
-        .title = "Saving the present data as a backup",
+        .title = "Saving the current data as a backup",
         .asks = CHANGES_THIS_HOST,
         .foresee = restore_save_foresee,
         .check = restore_save_check,
@@ -240,7 +239,7 @@ const Step step_restore_swap = {
         .name = "restore-swap",
         .title = "Stopping every member, and swapping its data",
         .asks = CHANGES_MEMBERS,
-        .undoes = "every member gets its present data back, and is started",
+        .undoes = "every member gets its current data back, and is started",
         .foresee = restore_swap_foresee,
         .apply = restore_swap_apply,
 };

@@ -134,7 +134,7 @@ static int lock_members_apply(void *world, char **reterr) {
 
 const Step step_lock_members = {
         .name = "lock",
-        .title = "Locking every host and taking a first snapshot",
+        .title = "Locking every host for this job, and saving its configuration",
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .undoes = "every host is restored to its first snapshot, and unlocked",
         .refuses = true,

@@ -98,7 +98,7 @@ class Gate(ChecksCase):
         edit = At(self, "run.start.before-intent", lambda: self.sh("dh2", f"echo 'max-txn-ops: 7' >>{CONFIG}"))
         said = self.add(address(2), expect=ROLLED_BACK)
         edit.done()
-        self.assertIn(f"max-txn-ops is 7 there, but not set on {address(1)}", said)
+        self.assertIn(f"max-txn-ops is 7 on this member, but not set on {address(1)}", said)
         self.assertEqual(members(self.lab), self.list_before)
         self.new_lab()  # the rollback keeps a file that somebody else has changed
 

@@ -118,6 +118,8 @@ class Rehearse(RehearseCase):
             self.assertIn("will serve on port 22379", self.rehearse(address(2)))
 
     def test_schedule(self):
+        if self.job_files("dh1"):  # an earlier test has rehearsed
+            self.new_lab()
         self.addCleanup(self.new_lab)
         prepare_operators(self.lab)
         plain = ["dhetcd", "schedule", address(2), "--on", "2099-01-01 02:00", "--until", "05:00"]

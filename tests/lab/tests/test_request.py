@@ -38,7 +38,7 @@ class Request(LabCase):
     def test_1_window_is_too_short(self):
         """Then not even the installer is run."""
         said = self.grow("--until", clock(5), expect=REFUSED)
-        self.assertIn("the window is too short", said)
+        self.assertIn("the maintenance window is too short", said)
         self.assertNotIn("master_install.sh runs", said)
         self.assert_unchanged(self.before, self.list_before)
 
@@ -50,7 +50,7 @@ class Request(LabCase):
         finally:
             self.lab.fix("dh1", "master_install")
         self.assertIn("as the vendor's page expects", said)
-        self.assertIn("the window has ended", said)
+        self.assertIn("the maintenance window has ended", said)
         self.assert_unchanged(self.before, self.list_before)
 
     def test_2_grow_does_not_wait(self):
@@ -82,11 +82,11 @@ class Request(LabCase):
             self.lab.fix("dh1", "config_generator")
         self.assert_unchanged(self.before, self.list_before)
 
-    # The timer elapses a little late, and the end of the window is the next one.
+    # The timer elapses a little late, and the end of the maintenance window is the next one.
     def test_3_scheduled_window_is_over(self):
         self.assertEqual(self.due("--until", clock(-2)), REFUSED)
         missed = self.lab.exec("dh1", ["journalctl", "-o", "cat", "MESSAGE_ID=b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35"]).stdout
-        self.assertIn("its window has ended", missed)
+        self.assertIn("its maintenance window has ended", missed)
         self.assertEqual(set(self.job_files("dh1")), self.jobs)
         self.assert_unchanged(self.before, self.list_before)
 

@@ -208,22 +208,22 @@ class TwoClusters(RestoreCase):
 
 class StuckRestore(RestoreCase):
     seconds = 70
-    lab_options = {"hosts": 3, "members": 3, "switches": {"ca": "same"}}
+    lab_options = {"hosts": 4, "members": 4, "switches": {"ca": "same"}}
 
     def test_a_member_returns_meanwhile(self):
-        """The restored member serves, but the job cannot end. Its next retry stops the member that has returned."""
+        """Two restored members serve, and the third does not start. A retry stops the member that was left out."""
         backup = self.backup()
-        self.lab.cut_power("dh2")
-        self.lab.cut_power("dh3")
-        with failing(self.lab, "dh1", "*-restore-verify-*"):
-            self.restore("--others-are-off", backup, expect=STUCK)
+        self.lab.cut_power("dh4")
+        with failing(self.lab, "dh3", "*-restore-start-*"):
+            self.restore(backup, expect=STUCK)
             job = self.newest_job()["job"]
-            self.lab.boot("dh2", wait=False)
-            self.wait("dh2 accepts logins", self.lab.host("dh2").reachable)
+            self.lab.boot("dh4", wait=False)
+            self.wait("dh4 accepts logins", self.lab.host("dh4").reachable)
             self.run_dhetcd("recover", job, expect=STUCK)
-            self.assertEqual((self.unit("dh2"), self.unit("dh2", "is-enabled")), ("inactive", "disabled"))
+            self.assertEqual((self.unit("dh4"), self.unit("dh4", "is-enabled")), ("inactive", "disabled"))
+            self.assertIn(f"{address(4)} returned with the old cluster's data", self.run_dhetcd("show", job))
         self.run_dhetcd("recover", job)
-        self.assert_restored(1)
+        self.assert_restored(3)
 
 
 class Export(RestoreCase):
@@ -339,7 +339,7 @@ class RestoreOldest(RestoreCase):
         self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
         output = self.restore(backup)
         self.assertIn(self.words, output)
-        self.assertIn("The cluster has no quorum", output)
+        self.assertIn("No quorum is reachable", output)
         self.assert_restored(2)
 
 

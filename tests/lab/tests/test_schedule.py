@@ -72,7 +72,7 @@ class Schedule(LabCase):
                 ([address(2), "--on", "1999-01-01"], REFUSED, "is in the past"),
                 ([address(2), "--on", NEVER, "--until", "teatime"], USAGE, "time of day"),
                 ([address(2), "--on", NEVER, "--until", "25:00", "--no-check"], USAGE, "time of day"),
-                (["dh2", "--on", NEVER, "--no-check"], REFUSED, "dh2"),
+                (["no-such-host", "--on", NEVER, "--no-check"], REFUSED, "no-such-host"),
                 ([address(1), "--on", NEVER, "--no-check"], REFUSED, "own"),
                 ([address(1), "--on", NEVER], REFUSED, "own")):
             with self.subTest(argv=argv):
@@ -90,7 +90,7 @@ class Schedule(LabCase):
     def test_2_checked_when_asked_for(self):
         said = self.schedule(address(2), address(3), "--on", "Sat 02:00", "--until", "05:00")
         self.assertRegex(said, r"Next: Sat \d{4}-\d{2}-\d{2} 02:00:00 UTC\nWindow: 3h 0min, until Sat \S+ 05:00:00 UTC\n"
-                               r".*scheduled, once\.")
+                               r".*not rehearsed.*\n.*scheduled, once\.")
         self.assertNotIn("warning: the window", said)
         listed = self.dhetcd("list").stdout
         self.assertIn(f"{address(2)},{address(3)}", listed.splitlines()[-1])
@@ -121,10 +121,10 @@ class Schedule(LabCase):
 
     def test_3_window_too_short(self):
         said = self.schedule(address(2), "--on", "Sat 02:00:00", "--until", "02:00:05", expect=REFUSED)
-        self.assertIn("the window is too short", said)
+        self.assertIn("the maintenance window is too short", said)
         said = self.dhetcd("add", address(2), "--until", clock(6))
         self.assertEqual(said.returncode, REFUSED, said.stdout + said.stderr)
-        self.assertIn("the window is ", said.stdout)
+        self.assertIn("the maintenance window is ", said.stdout)
         self.assert_no_schedule()
         self.assert_unchanged(self.before, self.list_before)
 
@@ -140,7 +140,7 @@ class Schedule(LabCase):
         done = self.lab.exec("dh1", ["env", "TZ=America/New_York", "dhetcd", "schedule", address(2), *window[:3],
                                      "02:00:05"], check=False)
         self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
-        self.assertIn("the window is too short", done.stdout + done.stderr)
+        self.assertIn("the maintenance window is too short", done.stdout + done.stderr)
         self.assert_no_schedule()
         self.assert_unchanged(self.before, self.list_before)
 
@@ -158,7 +158,7 @@ class Schedule(LabCase):
         finally:
             self.lab.fix("dh2")
         self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
-        self.assertIn("the window ended before the node was promoted", done.stdout)
+        self.assertIn("the maintenance window ended before the node was promoted", done.stdout)
         self.assert_unchanged(self.before, self.list_before)
 
     def test_4_window_eaten_up(self):
@@ -169,7 +169,7 @@ class Schedule(LabCase):
         finally:
             self.lab.fix("dh1")
         self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
-        self.assertIn('the window is too short: from "add-early" to the promotion takes about', done.stdout)
+        self.assertIn('the maintenance window is too short: from "add-early" to the promotion takes about', done.stdout)
         log = self.log_of(self.new_jobs()[0])
         self.assertEqual([r["step"] for r in log if r["type"] == "intent"][-1], "generate")
         self.assertEqual([r["step"] for r in log if r["type"] == "failed"], ["add-early"])
@@ -211,7 +211,7 @@ class Schedule(LabCase):
             job = self.wait_job("rolled-back", timeout=240)
         finally:
             self.lab.fix("dh3")
-        self.assertIn("the window ended before the node was promoted", job["text"])
+        self.assertIn("the maintenance window ended before the node was promoted", job["text"])
         self.assertIn("promote", {r["step"] for r in self.log_of(job) if r["type"] == "done"})
         self.assertIn("start-2", {r["step"] for r in self.log_of(job) if r["type"] == "intent"})
         self.wait("the schedule has ended", lambda: not self.scheduled(), 20)
