@@ -258,13 +258,10 @@ int work_open_etcd(Work *w, char **reterr) {
         return r < 0 ? r : work_set_voters(w);
 }
 
-int work_forget_member_ids(Work *w) {
-        FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (!host_is_member(h) || !h->client_url)
-                        continue;
-                h->client_url[strcspn(h->client_url, "#")] = '\0';
-                h->member_id = 0;
-        }
+int work_unpin_members(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_member(h) && h->client_url)
+                        h->client_url[strcspn(h->client_url, "#")] = '\0';
         return work_set_voters(w);
 }
 

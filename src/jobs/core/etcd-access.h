@@ -29,7 +29,7 @@ int work_open_etcd(Work *w, char **reterr) _must_check_;
 /* Lets the client log in at the members of the roster. It keeps its connections and its token. 0 or -ENOMEM. */
 int work_set_voters(Work *w) _must_check_;
 /* Accepts whichever member answers at a member's URL: restored members have new IDs. */
-int work_forget_member_ids(Work *w) _must_check_;
+int work_unpin_members(Work *w) _must_check_;
 
 /* Reads the client URLs that this host's root client has, one at least. */
 int root_client_endpoints(char ***ret, char **reterr) _must_check_;

@@ -131,7 +131,7 @@ void lost_host_stop_left_out(Work *w) {
 
         /* The job may be stuck before it has learnt the restored cluster's IDs, and with a token of the old cluster. */
         w->roster.etcd_cluster_id = 0;
-        if (work_forget_member_ids(w) < 0 || work_open_etcd(w, NULL) < 0)
+        if (work_unpin_members(w) < 0 || work_open_etcd(w, NULL) < 0)
                 return;
 
         (void) (follow_listed(w, was_left_out, &failed, NULL) < 0);

@@ -202,7 +202,10 @@ static int learn_members(Work *w, void *userdata, char **reterr) {
         if (!first)
                 return fail(reterr, -EHOSTDOWN, "no member is left in the job");
 
-        r = work_forget_member_ids(w);
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_member(h) && h->client_url)
+                        h->member_id = 0;
+        r = work_unpin_members(w);
         if (r < 0)
                 return r;
         r = etcd_member_list(w->etcd, first->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
