@@ -53,8 +53,8 @@ DESTDIR=%{buildroot} meson install -C obj --no-rebuild
 if [ "$1" -gt 1 ] && dhetcd --version 2>/dev/null | grep -q '^dhetcd 0\.'; then
     for open in /var/lib/dhetcd/jobs/*/open /var/lib/dhetcd/host/lock.json; do
         [ -e "$open" ] || continue
-        echo "dhetcd is not upgraded: a job of 0.1.0 is open, or has locked this host ($open)." >&2
-        echo "See it, and end it, first: dhetcd list; dhetcd settle JOB" >&2
+        echo "dhetcd is not upgraded: a job of 0.1.0 is unfinished, or has locked this host ($open)." >&2
+        echo "End it first: dhetcd list; dhetcd settle JOB" >&2
         exit 1
     done
 fi

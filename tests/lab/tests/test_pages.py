@@ -100,11 +100,18 @@ class Pages(LabCase):
         self.type("when-something-fails", "Replacing a dead member")
         self.assertIn("Nothing is wrong", self.dhetcd("doctor").stdout)
 
+    def remove(self):
+        """dhetcd still waits for the dead member's host, and says how to end that."""
+        refused = self.lab.exec("dh1", ["apt-get", "purge", "-y", "dhetcd"], check=False)
+        self.assertNotEqual(refused.returncode, SUCCEEDED)
+        self.lab.exec("dh1", ["sh", "-c", re.search("permanently lost, run: (.*)", refused.stdout + refused.stderr)[1]])
+        self.assertIn("/var/backups/dhetcd", self.type("installing", "Upgrading and removing"))
+        self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
+
     def test_from_the_package_to_its_removal(self):
         self.install()
         self.add_nodes()
         self.restore()
         self.replace()
-        self.assertIn("/var/backups/dhetcd", self.type("installing", "Upgrading and removing"))
-        self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
+        self.remove()
         self.assertEqual(set(self.blocks) - self.typed, NOT_RUN)

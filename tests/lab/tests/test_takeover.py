@@ -276,7 +276,7 @@ class TakeoverRace(TakeoverCase):
         self.lab.fix_link("dh1")
         self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")  # dh1 asks for it again, and then would undo
         self.lab.exec(NEW, ["pkill", "-x", "sleep"])
-        self.wait("dh1 has seen it", lambda: any(f"now run by {address(2)} now" in str(e["MESSAGE"])
+        self.wait("dh1 has seen it", lambda: any(f"now run by {address(2)}" in str(e["MESSAGE"])
                                                  for e in self.journal(job)), 50)
         self.assertNotIn("takeover.fence.done", self.lab.read("dh2", "/var/lib/dhetcd/failpoints.hit"))
         self.disarm("dh2")
