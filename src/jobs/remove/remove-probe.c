@@ -207,6 +207,7 @@ static int remove_lock_apply(void *world, char **reterr) {
 const Step step_remove_lock = {
         .name = "remove-lock",
         .title = "Locking every host for this job, and saving its configuration",
+        .undoes = "every host is restored to its first snapshot, and unlocked",
         .refuses = true,
         .locks_all = true,
         .apply = remove_lock_apply,

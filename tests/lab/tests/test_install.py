@@ -88,12 +88,12 @@ class Install(InstallerCase):
                  (cnf(1).replace("_NAME=dh1", f"_ADDRESS={address(1)}"), ("add", at, "--host-key=FQDN", address(2)),
                   REFUSED, "DH_NODE_n_ADDRESS"),
                  (cnf(1), ("remove", at, address(2)), REFUSED, "not one of its nodes"),
-                 (cnf(1), ("remove", at, "dh1"), REFUSED, "no node"), (cnf(1), ("remove", at), USAGE, "form"),
+                 (cnf(1), ("remove", at, "dh1"), REFUSED, "no node"), (cnf(1), ("remove", at), USAGE, "Usage"),
                  (cnf(1), ("add", at, f"--installer-dir={DIR}", address(2)), USAGE, "exclude"),
                  (cnf(1), ("add", at + ".not", address(2)), REFUSED, "does not exist"),
                  (cnf(1), ("add", "--file=/etc", address(2)), REFUSED, "cannot be read"),
-                 (cnf(1), ("frob",), USAGE, "form"), (cnf(1), (), USAGE, "few"),
-                 (cnf(1), ("show", at, "x"), USAGE, "form")]
+                 (cnf(1), ("frob",), USAGE, "Usage"), (cnf(1), (), USAGE, "few"),
+                 (cnf(1), ("show", at, "x"), USAGE, "Usage")]
         cases += [(text, ("add", at, address(2)), REFUSED, says) for says, text in other.items()]
         for text, argv, code, says in cases:
             with self.subTest(argv=argv, says=says):

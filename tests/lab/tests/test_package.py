@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The packages: the Debian one is installed, upgraded while a job is open, not removed then, removed and purged afterwards;
+"""The packages: the Debian one is installed, upgraded while a job is unfinished, not removed then, removed and purged afterwards;
 the RPM has the same files."""
 
 import json
@@ -134,7 +134,7 @@ class Package(LabCase):
     def assert_not_removed_while_the_installer_runs(self):
         self.lab.break_script("dh1", "master_install", "hang")
         job = self.dhetcd("install", "--no-block", f"--installer-dir={INSTALLER}").stdout.strip()
-        self.assert_not_removed("dh1", "a job is open")
+        self.assert_not_removed("dh1", "a job is unfinished")
         self.assertEqual(self.dhetcd("cancel", job).returncode, 0)
         self.wait("it has ended", lambda: self.job(job)["state"] in ("failed", "canceled"))
         self.lab.fix("dh1", "master_install")
@@ -189,7 +189,7 @@ class Package(LabCase):
         self.lab.write("dh1", opened, "")
         done = by_rpm("-e", "dhetcd")
         self.assertNotEqual(done.returncode, 0)
-        self.assertIn(f"a job is open, or has locked this host ({opened})", done.stderr)
+        self.assertIn(f"a job is unfinished, or has locked this host ({opened})", done.stderr)
         done = by_rpm("-U", "--replacepkgs", str(rpm))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertNotRegex(done.stderr, "(?i)warning|error|fail")
@@ -224,7 +224,7 @@ class Package(LabCase):
         job = self.dhetcd("add", "--no-block", address(2)).stdout.strip()
         self.wait("the job holds both hosts", lambda: self.holds_generate(job))
         for host in ("dh1", "dh2"):
-            self.assert_not_removed(host, "a job is open, or has locked this host")
+            self.assert_not_removed(host, "a job is unfinished, or has locked this host")
 
         # A new version, an operator's change of a conffile kept, and the job ends well.
         self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf", "# mine\n[job]\nKeepJobs=7\n")

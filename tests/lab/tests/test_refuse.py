@@ -107,7 +107,7 @@ class Refuse(LabCase):
 
     # -- dhetcd add -------------------------------------------------------------------------
     def test_not_an_address(self):
-        for text in ("dh3", "10.128.1.300", "010.128.1.151", "10.128.1.151 ", "-rf", "10.128.1.151;reboot", "127.0.0.1",
+        for text in ("no-such-host", "10.128.1.300", "010.128.1.151", "10.128.1.151 ", "-rf", "10.128.1.151;reboot", "127.0.0.1",
                      "0.0.0.0", "fe80::1%eth0"):
             with self.subTest(text=text):
                 self.refused("--", text, says=[text])
@@ -267,8 +267,8 @@ class Refuse(LabCase):
         self.short_of_space("dh3", "/var/lib/etcd", "uid=etcd", [f"{address(3)}: 3", "MiB are free for etcd's data"])
 
     def test_require_odd(self):
-        self.refused(address(3), address(4), says=["the job would leave 4 members, and require-odd is set. Add one node more, "
-                                                   "one node more or one node fewer"], options=["--require-odd"])
+        self.refused(address(3), address(4), says=["the job would leave 4 members, and require-odd is set. Add one node more "
+                                                   "or one node fewer"], options=["--require-odd"])
 
 
 if __name__ == "__main__":

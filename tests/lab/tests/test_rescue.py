@@ -2,6 +2,7 @@
 """dhetcd rescue: the quorum is lost for good, and the survivor goes on alone."""
 
 import json
+import re
 import unittest
 
 from support import SUCCEEDED, CONF, FAILPOINTS, REFUSED, ROLLED_BACK, STUCK, At, LabCase, When, address
@@ -20,6 +21,10 @@ class RescueCase(LabCase):
 
     def rescue(self, *options, expect=SUCCEEDED):
         done = self.dhetcd("rescue", *options)
+        retried = re.search(r"wait for it to end \(dhetcd watch (\w+)\)", done.stderr)
+        if retried and retried[1] in options:  # by dhetcd-recover.timer
+            self.dhetcd("watch", retried[1])
+            done = self.dhetcd("rescue", *options)
         self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
         return done.stdout + done.stderr
 

@@ -171,7 +171,7 @@ class Outage(SiteCase):
         self.assertGreater(planned, 0)
         self.assertEqual(said.count("takes no writes"), 2)
         self.assertEqual(len(gaps), 2)
-        self.assertIn("the cluster took no writes", self.ends("report", self.newest_job()["job"]))
+        self.assertIn("The cluster took no writes", self.ends("report", self.newest_job()["job"]))
         self.assert_voters(3)
 
 

@@ -39,7 +39,7 @@ class Fenced(LabCase):
         self.lab.exec("dh1", ["systemd-run", *self.call("Enable", step="start", by=address(2))])
         self.wait("the script runs", lambda: self.lab.exec("dh1", ["pgrep", "-x", "sleep"]), 15)
         done = self.lab.exec("dh1", self.call("Enable", step="start", by=address(3)), check=False)
-        self.assertIn(f"is now run by {address(2)} now", done.stderr)
+        self.assertIn(f"is now run by {address(2)}", done.stderr)
 
 
 class Takeover(TakeoverCase):
@@ -71,7 +71,7 @@ class Takeover(TakeoverCase):
         job = self.begin()
         try:
             self.wait("the script hangs", lambda: self.script_hangs(NEW))
-            self.assertIn("own", self.take_over(job, REFUSED, host="dh1"))
+            self.assertIn("was started on this host", self.take_over(job, REFUSED, host="dh1"))
             self.lab.exec(NEW, ["mv", "/etc/sysconfig/deephaven/etcd/client/root", "/root/kept-client"])
             self.assertIn("root client", self.take_over(job, REFUSED, host=NEW))
             self.lab.exec(NEW, ["mv", "/root/kept-client", "/etc/sysconfig/deephaven/etcd/client/root"])
@@ -101,7 +101,7 @@ class Takeover(TakeoverCase):
             for name in ("dh2", "dh3", "dh4"):
                 self.assertEqual(fingerprint.undone(before[name], now[name]), [], name)
                 self.assertFalse(self.lab.host(name).path(LOCK).exists(), name)
-            self.assertIn("has ended", self.take_over(job, REFUSED, host="dh3"))
+            self.assertIn("has already ended", self.take_over(job, REFUSED, host="dh3"))
             self.is_back(job, "rolled-back")
             writer.check(expect_writes=20)
         self.assert_unchanged(before, list_before)
