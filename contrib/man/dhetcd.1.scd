@@ -109,7 +109,7 @@ Resolving a name needs the polkit action *org.dhetcd1.inspect*.
 # VERBS
 
 *list*
-	List the jobs of this host, oldest first. This is the default verb. Jobs of other hosts in which this host took part come
+	List the jobs of this host, oldest first. This is the default verb. PLACE is the position of a queued job. Jobs of other hosts in which this host took part come
 	first, each with the command that shows it on its own host; such a job is "locked" while it holds this host's lock. For a
 	running job, the text is its present activity, as in *show*, *watch* and *systemctl status*: its step or its rollback, and
 	what it is waiting for.
@@ -149,7 +149,8 @@ Resolving a name needs the polkit action *org.dhetcd1.inspect*.
 	safe to fix. See *dhetcd-doctor*(1).
 
 *schedule* _NODE_... *--on=*_DATE_ [*--until=*_HH:MM_]
-	Add the nodes at a date in the format of *systemd.time*(7): "Sat 02:00" is next Saturday. The checks of *plan* run now,
+	Add the nodes at a date in the format of *systemd.time*(7): "Sat 02:00" is next Saturday, "14:30" the next time that the clock
+	shows it, and "2027-01-09 02:00" that date. The checks of *plan* run now,
 	unless *--no-check* is given, and again at the date. The timer, *dhetcd-add@*_NODE_*.timer* of the first node, is enabled
 	and survives a reboot. The schedule is removed when its job has started; but see *--retry*. If the host is down or suspended
 	at the date, the addition is skipped, and the schedule stays listed until *unschedule* removes it. Without _NODE_, list the
@@ -368,8 +369,7 @@ A verb refuses an option that it does not take, with exit code 2.
 
 *--from-snapshot=*_JOB_|_FILE_
 	With *rescue*: instead of using this member's own data, restore the backup of a job of this host, or a file that *restore*
-	would accept. The backup is first verified in a throwaway etcd. A file must not change until it is restored, and must not be
-	in _/tmp_, which *dhetcdd* cannot see.
+	would accept. The backup is first verified in a throwaway etcd. A file must not change until it is restored.
 
 *--others-are-off*
 	With *restore*, and its *plan* or *check*: proceed although most members do not answer. Their hosts must be off.

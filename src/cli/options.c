@@ -116,6 +116,10 @@ static int use(const Option *o) {
                 fprintf(stderr, "dhetcd: --%s= must be one of: %s; not \"%s\"\n", o->name, o->values, optarg);
                 return -EINVAL;
         }
+        if (o->text == &args.installer_dir && *optarg == '\0') { /* as from a variable that is not set */
+                fprintf(stderr, "dhetcd: --%s= is empty\n", o->name);
+                return -EINVAL;
+        }
         if (o->set)
                 *o->set = true;
         if (o->clear)

@@ -117,7 +117,9 @@ static int read_cnf(Installer *i, gid_t gid, char **reterr) {
                 return -ENOMEM;
         r = path_exists(path);
         if (r == 0)
-                return fail(reterr, -EINVAL, "%s does not exist; put the edited file there, as the vendor's page says",
+                return fail(reterr, -EINVAL,
+                            "%s does not exist. If that is the installer's folder, put the edited file there, as the "
+                            "vendor's page says; DH_LOCAL_DIR in the installed cluster.cnf names the folder",
                             path);
         r = installer_check_path(path, S_IFREG, i->uid, gid, reterr); /* the scripts source it */
         if (r < 0)

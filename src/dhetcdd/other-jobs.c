@@ -16,6 +16,15 @@ static char *name_of_host(const char *address, const json_t *plan) {
         return name ? format("%s (%s)", name, address) : strdup(address);
 }
 
+/* A rehearsal that has succeeded is "rolled-back" on the other hosts. */
+static json_t *text_of_job(const char *id, const char *host, const json_t *plan) {
+        if (streq(json_get_string(json_object_get(plan, "job"), "kind"), job_traits(JOB_REHEARSE)->name))
+                return json_sprintf(
+                        "a rehearsal of %s, which always restores this host; on that host, see: dhetcd show %s", host,
+                        id);
+        return json_sprintf("a job of %s; on that host, see: dhetcd show %s", host, id);
+}
+
 static json_t *job_of_other_host(const char *id) {
         _cleanup_json_ json_t *plan = NULL, *outcome = NULL, *job = NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
@@ -35,10 +44,11 @@ static json_t *job_of_other_host(const char *id) {
                 return NULL;
 
         name = name_of_host(host, json_object_get(plan, "plan"));
+
         job = json_pack("{ss s[] s{} sI sI ss so ss}", "job", id, "nodes", "options", "queued_usec",
                         (json_int_t) lock.since_usec, "ended_usec", json_get_integer(outcome, "time_usec", 0), "state",
                         locked ? "locked" : json_get_string(outcome, "outcome") ?: "unknown", "text",
-                        json_sprintf("a job of %s; on that host, see: dhetcd show %s", name ?: host, id), "host", host);
+                        text_of_job(id, name ?: host, plan), "host", host);
         if (job && plan && json_object_update(job, json_object_get(plan, "job")) < 0)
                 return NULL;
         return TAKE_PTR(job);

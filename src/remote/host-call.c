@@ -232,7 +232,8 @@ static const Hint *hint_for(const char *words) {
                 { "Permission denied",
                   "sshd on that host refuses the login, and its journal says why. Either a rule such as "
                   "PermitRootLogin= or AllowUsers= excludes the user, or this host's public key is not in the user's "
-                  "authorized_keys, or the key has a passphrase, which a job cannot enter; try as root:",
+                  "authorized_keys, or the key has a passphrase, which a job cannot enter. Check User= in dhetcd.conf "
+                  "against /usr/share/doc/dhetcd/installing.md; try as root:",
                   true, true, true },
                 { "connect to host", "check that the host is up and accepts the login; try:", false, true },
                 { "systemd-stdio-bridge", "install systemd-stdio-bridge on", true },

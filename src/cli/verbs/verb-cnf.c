@@ -371,6 +371,9 @@ int verb_cnf(int argc, char **argv) {
         k = open_file(path, &f);
         if (k != EXIT_DONE)
                 return k;
+        if ((add || removes) && !args.file && !args.installer_dir && !args.quiet)
+                fprintf(stderr, "This is the installed file. The installer reads the one in its own folder; to edit "
+                                "that, use --installer-dir=.\n");
         if (add)
                 return add_hosts(&f, argv + 2);
         if (removes)

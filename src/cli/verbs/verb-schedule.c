@@ -47,7 +47,9 @@ static int find_dates(const char *on, uint64_t *dates, size_t n) {
                 fprintf(stderr, "dhetcd: systemd-analyze is not installed; it is needed to calculate dates\n");
         else if (r == -EINVAL)
                 fprintf(stderr,
-                        "dhetcd: '%s' is not a valid calendar event, such as 'Sat 02:00'; see systemd.time(7)\n", on);
+                        "dhetcd: '%s' is not a valid calendar event, such as 'Sat 02:00', '14:30' or '2027-01-09 "
+                        "02:00'; see systemd.time(7)\n",
+                        on);
         else if (r == 0)
                 fprintf(stderr, "dhetcd: '%s' is in the past, or never occurs\n", on);
         else

@@ -112,7 +112,9 @@ int verb_show(int argc, char **argv) {
         job_fields(v, print_field, NULL);
         print_job_steps(v);
         print_changes(v, changes);
-        if (args.legend)
+        if (args.legend && json_get_string(v, "host"))
+                printf("\nThis host's part: journalctl DHETCD_JOB=%s. The full log is on the job's host.\n", argv[1]);
+        else if (args.legend)
                 printf("\nFull log: journalctl DHETCD_JOB=%s\n", argv[1]);
         return EXIT_DONE;
 }

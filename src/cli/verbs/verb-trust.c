@@ -193,7 +193,7 @@ static int confirm_keys(Trust *t) {
         fprintf(stderr, "Compare with \"cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -\" on the host itself.\n");
         if (asked_yes("Trust it?"))
                 return EXIT_DONE;
-        fprintf(stderr, "Nothing was trusted.\n");
+        fprintf(stderr, "Nothing was trusted. Only the answer \"yes\" trusts a key.\n");
         return EXIT_FAILED;
 }
 

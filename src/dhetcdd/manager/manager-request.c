@@ -79,7 +79,8 @@ static int check_node(const char *node, char **nodes, char **reterr) {
                 return fail(reterr, r, "This host's own addresses cannot be read: %s", strerror(-r));
         if (r > 0)
                 return fail(reterr, -EINVAL,
-                            "%s is this host's own address; run the command on a host that is already in the cluster",
+                            "%s is this host's own address; name only other hosts, and run the command on a member of "
+                            "the cluster",
                             node);
         return 0;
 }

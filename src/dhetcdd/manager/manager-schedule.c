@@ -114,7 +114,8 @@ static int read_schedule_request(sd_bus_message *message, JobRequest *q, const c
                                          "Options 'until' and 'window' are valid only for StartJob");
         if (!add_timer_takes(*on))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "'%s' is not a valid calendar event, such as 'Sat 02:00'; see systemd.time(7)",
+                                         "'%s' is not a valid calendar event, such as 'Sat 02:00', '14:30' or "
+                                         "'2027-01-09 02:00'; see systemd.time(7)",
                                          SHORT(*on));
         if (**until && time_of_day_after(*until, now_real(), &end) < 0)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,

@@ -3,9 +3,12 @@
 /* Enable: the vendor's script installs, enables and starts the dh-etcd unit of a new node. systemd must see what it
  * writes, so it works on the host itself. There it may change the unit's files and etcd's configuration. */
 
+#include <unistd.h>
+
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
+#include "bus/unit-state.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "host/scripts/script.h"
@@ -13,6 +16,7 @@
 #include "host/unit-files.h"
 
 #define SCRIPT "enable"
+#define EXIT_SECONDS 2U
 
 /* Returns a sentence on the files that etcd cannot read, or NULL. Caller frees. */
 static char *find_unreadable(const Call *c) {
@@ -43,6 +47,30 @@ static int explain_failure(const Call *c, int error, const char *why, char **ret
         return fail(reterr, error, "%s", error_text(why, error));
 }
 
+/* etcd 3.4 reports that it is ready before it reads its key, and exits a moment later. An ACL may let etcd read a file
+ * that its mode forbids, so the unit's state decides. */
+static int check_readable(const Call *c, char **reterr) {
+        _cleanup_(unit_state_done) UnitState before = {}, after = {};
+        _cleanup_free_ char *unreadable = find_unreadable(c);
+        int r;
+
+        if (!unreadable)
+                return 0;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &before, reterr);
+        if (r < 0)
+                return r;
+
+        (void) sleep(EXIT_SECONDS);
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &after, reterr);
+        if (r < 0)
+                return r;
+        if (streq(after.active_state, "active") && streq(after.invocation_id, before.invocation_id))
+                return 0;
+
+        return fail(reterr, -EACCES, "%s; %s exited after its start", unreadable, DH_ETCD_UNIT);
+}
+
 static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
@@ -51,7 +79,7 @@ static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
 
         r = script_run(c, &script, &why);
         if (r >= 0)
-                return 0;
+                return check_readable(c, reterr);
         if (!transfer_goes_on(watch))
                 return explain_failure(c, r, why, reterr);
 

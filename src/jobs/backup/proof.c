@@ -43,7 +43,10 @@ int proof_open_backup(Work *w, const char *name, char **reterr) {
         if (!path)
                 return -ENOMEM;
         if (*name != '/' && path_exists(path) <= 0)
-                return fail(reterr, -ENOENT, "job %s has no backup on this host; see: dhetcd backup --list", name);
+                return fail(reterr, -ENOENT,
+                            "job %s has no backup on this host, and a backup stays on the host that made it; see: "
+                            "dhetcd backup --list",
+                            name);
 
         w->backup = backup_free(w->backup);
         r = backup_open(path, &w->backup, reterr);

@@ -21,7 +21,8 @@ void check_host_silent(Examiner *e) {
                 if (strstr(h->error, "dhetcd trust"))
                         finding_command(f, NULL, "dhetcd trust %s", h->address);
                 else
-                        finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd", h->address);
+                        finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd # once that host is up",
+                                        h->address);
                 if (f && h->error_code < 0)
                         f->error = h->error_code;
         }
@@ -93,7 +94,8 @@ void check_root_client(Examiner *e, const ViewHost *h) {
                 finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
                                 DH_CONFIG_PACKAGER);
         else
-                finding_command(f, h->address, "scp -rp root@MEMBER:%s %s/", DH_ROOT_CLIENT_DIR, DH_CLIENT_DIR);
+                finding_command(f, h->address, "scp -rp root@MEMBER:%s %s/ # or run dhetcd on a member instead",
+                                DH_ROOT_CLIENT_DIR, DH_CLIENT_DIR);
 }
 
 /* ---- DH_ADMIN_USER ---- */

@@ -227,7 +227,8 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
         }
 
         finding_message(f,
-                        "member %s is not healthy: %s. See: dhetcd doctor. If it is permanently lost: dhetcd remove %s",
+                        "member %s is not healthy: %s. See: dhetcd doctor. To put a new node in its place, use "
+                        "\"dhetcd replace\". If it is permanently lost: dhetcd remove %s",
                         m->address, m->error ?: f->evidence, m->address);
 }
 
@@ -271,7 +272,10 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
                 finding_command(f, m->address, "systemctl start %s # if that host is off, boot it first", DH_ETCD_UNIT);
         else if (!facts)
-                finding_command(f, NULL, "dhetcd remove %s # if that host is permanently lost", m->address);
+                finding_command(f, NULL,
+                                "dhetcd remove %s # if that host is permanently lost; or, with a new host: dhetcd "
+                                "replace %s NEW",
+                                m->address, m->address);
         else if (!unit_is_running(facts))
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
         else

@@ -150,7 +150,7 @@ const Check checks[] = {
         { "package-stale",        "warning", { _, _, _, _, _, _, _, _, W, _, _ }, -EUCLEAN,
           "The configuration package does not name the current members", .host = check_package },
         { "cnf-stale",            "warning", { _, _, _, _, _, _, _, _, W, _, _ }, -EUCLEAN,
-          "cluster.cnf does not name the current members, and the installer will fail", .host = check_cnf },
+          "The installer has not run with the current members in cluster.cnf", .host = check_cnf },
         { "backup-old",           "warning", { _, _, _, _, _, _, _, _, W, _, _ }, -ESTALE,
           "The nightly backups have stopped", .host = check_backup_age },
         { "room-low",             "warning", { W, _, W, _, _, _, _, _, W, _, _ }, -ENOSPC,

@@ -133,7 +133,10 @@ static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, c
                         continue;
                 list = strv_join(faults[i].addresses, " ");
                 f = finding_add(e, h->address, faults[i].verb, "%s %s: %s", CNF_INSTALLED, faults[i].what, list ?: "?");
-                finding_command(f, NULL, "%s%sdhetcd install --installer-dir=%s", add, remove, dir);
+                if (e->view->installer_cnf_is_current)
+                        finding_command(f, NULL, "dhetcd install --installer-dir=%s", dir);
+                else
+                        finding_command(f, NULL, "%s%sdhetcd install --installer-dir=%s", add, remove, dir);
         }
 }
 

@@ -129,5 +129,5 @@ void check_version_hazards(Examiner *e) {
         forecast_hazards(version_of(usual), texts);
         json_array_foreach (texts, i, text)
                 finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL,
-                                "dhetcd cluster # upgrade etcd when possible");
+                                "etcd --version # nothing to do now; upgrade etcd when possible");
 }

@@ -142,6 +142,10 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
         work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
                          "%s rejoined the cluster after %.1f s", h->address,
                          (double) (now_boot() - begun) / USEC_PER_SEC);
+        if (restart_stops_writes(voters.listed, voters.alive))
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
+                           "The cluster took no writes for at most %.1f s, while %s was restarted",
+                           (double) (now_boot() - begun) / USEC_PER_SEC, h->address);
         return note_rejoined(w, h, reterr);
 }
 

@@ -249,7 +249,13 @@ static int run_all(Work *w, bool expects, char **reterr) {
 
         if (r >= 0 && i.jar)
                 r = run_jar(w, &i, deadline, reterr);
-        return r < 0 ? r : run_script(w, &i, deadline, expects, reterr);
+        if (r < 0)
+                return r;
+
+        if (expects)
+                work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
+                                 " while the new nodes are not yet members");
+        return run_script(w, &i, deadline, expects, reterr);
 }
 
 /* ---- the versions of dhetcd ---- */

@@ -11,6 +11,8 @@
 #include "jobs/remove/remove.h"
 #include "jobs/steps/steps.h"
 
+#define UNKNOWN_DIR "INSTALLER-FOLDER"
+
 typedef struct Site {
         char **members;
         char *dir;        /* the installer's folder; NULL if unknown */
@@ -138,10 +140,35 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
 
         hosts = strv_join(others, " ");
         if (hosts && w->request->install.expects)
-                leave(s, "add", strdup("Add the new nodes of cluster.cnf to the cluster"),
+                leave(s, "add",
+                      strdup("Add the new nodes of cluster.cnf to the cluster, best after \"dhetcd rehearse\""),
                       format("dhetcd add %s", hosts));
         else
                 leave_surplus(s, others, ", unless you add them to the cluster first");
+}
+
+/* Without the file, the commands follow from the job's request. Returns NULL if they do not. */
+static char *commands_of_request(const Work *w) {
+        const Request *request = w->request;
+        _cleanup_free_ char *add = NULL, *remove = NULL;
+
+        if (txn_is_back(w->transaction) || job_traits(request->kind)->leaves_out)
+                return NULL;
+
+        if (job_adds_members(request->kind) && !work_replaces_in_place(w))
+                add = cnf_command("add", UNKNOWN_DIR, request->nodes);
+        if (request->old && !work_replaces_in_place(w))
+                remove = cnf_command("remove", UNKNOWN_DIR, (char *const[]){ (char *) request->old, NULL });
+        return format("%s%s%s%sdhetcd install --installer-dir='" UNKNOWN_DIR "'", add ?: "", add ? "; " : "",
+                      remove ?: "", remove ? "; " : "");
+}
+
+static void leave_unknown_cnf(const Work *w, Site *s) {
+        leave(s, "cnf-check",
+              format("%s. On the host that has the installer, make the members the etcd nodes of cluster.cnf, and run "
+                     "the installer, which updates the clients of other hosts",
+                     s->members ? "This host has no readable " CNF_INSTALLED : "The member list could not be read"),
+              commands_of_request(w));
 }
 
 /* ---- the installer and the clients ---- */
@@ -152,11 +179,9 @@ static char *hosts_outside(Work *w, const Site *s) {
 
         for (size_t i = 0; s->installed.nodes && i < s->installed.nodes->n; i++) {
                 const CnfNode *node = s->installed.nodes->items + i;
-                bool known = false;
 
-                STRV_FOREACH (address, node->addresses)
-                        known = known || work_find_host(w, *address) || address_is_local(*address) > 0;
-                if (!known && cnf_node_label(node) && strv_append(&outside, cnf_node_label(node)) < 0)
+                if (!cnf_node_is_in_job(w, node) && cnf_node_label(node) &&
+                    strv_append(&outside, cnf_node_label(node)) < 0)
                         return NULL;
         }
         return outside ? strv_join(outside, ", ") : NULL;
@@ -188,10 +213,7 @@ static void find_left(Work *w, Site *s, bool changed) {
                 outside = hosts_outside(w, s);
 
         if (!cnf->nodes && changed)
-                leave(s, "cnf-check",
-                      strdup("Check that cluster.cnf has the members as its etcd nodes, and run the installer, which "
-                             "updates the clients of other hosts. The file or the member list could not be read here"),
-                      NULL);
+                leave_unknown_cnf(w, s);
         if (cnf->nodes && !installer_ran) {
                 leave_cnf(w, s, cnf);
                 /* After a rollback the installed file may still be right, and then nothing is to be installed. */

@@ -215,6 +215,10 @@ static int plan_without_old(Work *w, View *v, char **reterr) {
         int r;
 
         r = find_present(w, v, reterr);
+        if (r == -EHOSTDOWN)
+                return fail_prefix(reterr, r,
+                                   "%s is not a member of the cluster (the order is: dhetcd replace OLD NEW)",
+                                   w->request->old);
         if (r < 0)
                 return r;
         if (!w->present)

@@ -61,7 +61,11 @@ static bool bring_to_end(Work *w, Host *h, JobEnd end, TxnState state) {
         r = host_converge(w, h, end, &what, &why);
         host_client_disconnect(h->client);
         if (r < 0) {
-                if (!host_is_unreachable(r) && r != -EBUSY)
+                if (r == -EACCES || r == -ENOPKG)
+                        work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
+                                   "%s is back, but cannot be updated to the outcome of job %s: %s", h->address, w->job,
+                                   error_text(why, r));
+                else if (!host_is_unreachable(r) && r != -EBUSY)
                         work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "%s", error_text(why, r));
                 return false;
         }

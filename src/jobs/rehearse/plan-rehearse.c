@@ -8,6 +8,7 @@
 #include "estimate.h"
 #include "jobs/add/trust-new-ca.h"
 #include "jobs/checks/judge.h"
+#include "jobs/core/hosts.h"
 #include "jobs/preflight/preflight.h"
 #include "jobs/recover/undo-job.h"
 #include "jobs/steps/steps.h"
@@ -224,6 +225,7 @@ static int gate_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        relay_scripts(world); /* after the rollback, the scripts' output would read as if etcd still ran */
         return estimate_report(world, restarts, reterr);
 }
 

@@ -246,8 +246,8 @@ static int remember_summary(Work *w, const EtcdStatus *status, char **reterr) {
                 return -ENOMEM;
 
         return txn_remember(w->transaction, "summary",
-                            json_sprintf("the backup %s is restored; the cluster has the ID %" PRIx64
-                                         " and %zu member%s%s%s. Deephaven's processes must be restarted now",
+                            json_sprintf("the backup %s is restored; etcd's cluster ID is now %" PRIx64
+                                         ", with %zu member%s%s%s. Deephaven's processes must be restarted now",
                                          w->request->rescue.snapshot, status->cluster_id, n, n == 1 ? "" : "s",
                                          silent ? "; unreachable, and started on their return: " : "", list),
                             reterr);

@@ -236,12 +236,25 @@ static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
         return view_survey_read(answer, &host->survey);
 }
 
+static bool installer_cnf_is_current(const Work *w, const View *v) {
+        _cleanup_free_ char *path = v->installer_dir ? format("%s/" CNF_FILE, v->installer_dir) : NULL;
+        _cleanup_(cnf_status_done) CnfStatus cnf = {};
+        _cleanup_strv_ char **members = NULL;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!member_address(m) || strv_append(&members, m->address) < 0)
+                        return false;
+        return path && cnf_status_read(w, path, members, &cnf) >= 0 && !cnf_status_differs(&cnf) && !cnf.unresolved;
+}
+
 int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
         if (!v->cluster.list) /* nothing is known that an answer could be compared with */
                 return 0;
 
-        if ((flags & SURVEY_VENDOR_FILES) && !v->installer_dir)
+        if ((flags & SURVEY_VENDOR_FILES) && !v->installer_dir) {
                 v->installer_dir = find_installer_dir();
+                v->installer_cnf_is_current = installer_cnf_is_current(w, v);
+        }
 
         return query_hosts(w, survey_host, &(Survey){ v, flags });
 }

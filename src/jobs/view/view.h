@@ -149,8 +149,9 @@ typedef struct View {
         ViewCluster cluster;
         ViewHost *hosts;
         size_t n_hosts;
-        const ViewScratch *scratch; /* NULL: the new nodes run in no scratch cluster */
-        char *installer_dir;        /* the folder of the vendor's installer; NULL: not known */
+        const ViewScratch *scratch;    /* NULL: the new nodes run in no scratch cluster */
+        char *installer_dir;           /* the folder of the vendor's installer; NULL: not known */
+        bool installer_cnf_is_current; /* the cluster.cnf in that folder already names the members */
         struct {
                 const char *id;                /* NULL: no job */
                 const char *vendor_cluster_id; /* NULL: each host's own counts */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The commands of the manual, as they are printed, on hosts that have only the package's file and no ssh keys."""
 
+import json
 import pathlib
 import re
 import shlex
@@ -83,8 +84,13 @@ class Pages(LabCase):
         self.assertIn("with success", self.type("adding-nodes", "Or at night", 0))
         self.type("adding-nodes", "Or at night", 1)
         self.type("adding-nodes", "Add them now")
+        stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
+        self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir=/opt/deephaven/installer"])
+        self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
+        self.assertIn("This host has no backups", self.dhetcd("backup", "--list", host="dh2").stdout)
         said = self.type("adding-nodes", "Afterwards", JOB=self.newest_job()["job"])
-        for words in ("Left to do: Run the installer", "it tolerates 1 failure", "Nothing is wrong"):
+        for words in ("took no writes for at most", "Left to do: Run the installer", "it tolerates 1 failure",
+                      "Nothing is wrong"):
             self.assertIn(words, said)
         self.lab.check_clients("dh1", "dh2", "dh3", complete=True)
 
@@ -97,8 +103,18 @@ class Pages(LabCase):
 
     def replace(self):
         self.lab.cut_power("dh3")
+        self.assertIn("the order is", self.dhetcd("plan", "replace", address(4), address(3)).stderr)
+        self.assertIn("is empty", self.dhetcd("cnf", "add", "--installer-dir=", address(4)).stderr)
         self.type("when-something-fails", "Replacing a dead member")
         self.assertIn("Nothing is wrong", self.dhetcd("doctor").stdout)
+
+        self.lab.boot("dh3", wait=False)
+        self.wait("dh3 accepts logins", self.lab.host("dh3").reachable)
+        self.dhetcd("trust", "--remove", address(3))
+        self.dhetcd("recover", "--all")
+        warnings = ["journalctl", "-p", "warning", "-o", "cat"]
+        self.wait("dh1 warns", lambda: "is back, but cannot be updated" in self.lab.exec("dh1", warnings).stdout)
+        self.lab.cut_power("dh3")
 
     def remove(self):
         """dhetcd still waits for the dead member's host, and says how to end that."""

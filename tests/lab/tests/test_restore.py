@@ -274,9 +274,9 @@ class Export(RestoreCase):
         self.assertIn("is neither a snapshot", self.restore("/etc/passwd", expect=REFUSED))
 
     def test_2_copied_database(self):
-        self.lab.exec("dh1", ["sh", "-c", "cp /var/lib/etcd/dh/*/member/snap/db /root/db"])
+        self.lab.exec("dh1", ["sh", "-c", "cp /var/lib/etcd/dh/*/member/snap/db /root/db; cp /root/db /tmp"])
         self.lab.etcdctl("dh1", "del", KEY)
-        output = self.restore("/root/db")
+        output = self.restore("/tmp/db")
         self.assertIn("The backup is a copied database", output)
         self.assertIn("The backup has etcd's data only", output)
         self.assert_restored(2)

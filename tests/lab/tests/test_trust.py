@@ -99,7 +99,7 @@ class Trust(LabCase):
                     self.assertIn(self.fingerprint, said)
                 self.assertEqual(self.lab.read("dh1", path), now)
                 self.lab.write("dh1", path, before)
-        self.assertIn("differs from the known key", self.told("is not the one"))
+        self.assertIn("differs from the known key", self.told("differs from"))
 
     def test_known_globally_and_hashed(self):
         self.lab.write("dh1", GLOBAL, self.known)

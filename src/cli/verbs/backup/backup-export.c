@@ -107,7 +107,10 @@ static int export_job(const char *job, char **reterr) {
         if (!path)
                 return -ENOMEM;
         if (path_exists(path) <= 0)
-                return fail(reterr, -ENOENT, "job %s has no backup on this host; see: dhetcd backup --list", job);
+                return fail(reterr, -ENOENT,
+                            "job %s has no backup on this host, and a backup stays on the host that made it; see: "
+                            "dhetcd backup --list",
+                            job);
         r = backup_open(path, &b, reterr);
         if (r < 0)
                 return r;

@@ -68,7 +68,10 @@ static int list_snapshots(sd_bus *bus) {
         if (args.json != JSON_OFF)
                 return print_json(list);
         k = table_show(columns, ELEMENTSOF(columns), list);
-        if (args.legend)
+        if (args.legend && json_array_size(list) == 0)
+                puts("\nThis host has no backups. A backup stays on the host that made it; \"dhetcd doctor\" names the "
+                     "newest.");
+        else if (args.legend)
                 printf("\nKeep a copy on another host, too: dhetcd backup --export=FILE. To restore one: dhetcd "
                        "restore JOB\n");
         return k;
