@@ -163,7 +163,7 @@ class Verdicts(RehearseCase):
 
     def test_packager(self):
         self.with_broken("dh2", "config_packager.unpackage-server",
-                         {"half-fail": "status 3", "half": "without an error"})
+                         {"half-fail": "status 3", "half": "reported success, but"})
         self.lab.fix("dh2")
         self.lab.break_script("dh2", "config_packager.unpackage-client", "half")
         self.same_verdict(address(2), expect=ROLLED_BACK, words="password is from the file in the package")

@@ -218,12 +218,10 @@ class Faults:
 
         def inject():
             self.lab.set_switch("dh1", ca="new")
-            self.lab.break_script(NEW, "config_packager.unpackage-server", "slow")
-            events.append(When(self.lab, "unpack", "intent", self.remove_learner))
+            events.append(At(self, "run.unpack.applied", self.remove_learner))
 
         def fix():
             self.lab.set_switch("dh1", ca=self.lab_options["switches"]["ca"])
-            self.lab.fix(NEW, "config_packager.unpackage-server")
             events[0].done()
         self.check_undone("add-learner", inject, fix, says=["somebody else removed the learner"])
 
