@@ -84,7 +84,7 @@ class Install(InstallerCase):
                  (cnf(1), ("add", at, address(2), address(2)), REFUSED, "twice"),
                  (cnf(1), ("add", at, "a b"), REFUSED, "neither"),
                  (cnf(1), ("add", at, "--role=ETCD=false", address(2)), USAGE, "ETCD"),
-                 (cnf(1), ("add", at, "--role=x y", address(2)), USAGE, "no role"),
+                 (cnf(1), ("add", at, "--role=x y", address(2)), USAGE, "not a valid role"),
                  (cnf(1).replace("_NAME=dh1", f"_ADDRESS={address(1)}"), ("add", at, "--host-key=FQDN", address(2)),
                   REFUSED, "DH_NODE_n_ADDRESS"),
                  (cnf(1), ("remove", at, address(2)), REFUSED, "not one of its nodes"),

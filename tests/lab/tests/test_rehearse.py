@@ -166,7 +166,7 @@ class Verdicts(RehearseCase):
                          {"half-fail": "status 3", "half": "reported success, but"})
         self.lab.fix("dh2")
         self.lab.break_script("dh2", "config_packager.unpackage-client", "half")
-        self.same_verdict(address(2), expect=ROLLED_BACK, words="password is from the file in the package")
+        self.same_verdict(address(2), expect=ROLLED_BACK, words="password differs from the file in")
 
     def test_enable(self):
         self.with_broken("dh2", "enable_dh_etcd_systemd", {"fail": "status 3", "half": "not active",

@@ -203,7 +203,7 @@ class Rescue(RescueCase):
         self.assertIn(f'run "dhetcd rescue {stuck["job"]}"', self.rescue(YES, expect=REFUSED))
         self.rescued_by(self.rescue(YES, stuck["job"]))
         self.assertEqual(self.job(stuck["job"])["state"], "rescued")
-        self.assertIn("nothing left to recover", self.dhetcd("recover", stuck["job"]).stderr)
+        self.assertIn("nothing to recover", self.dhetcd("recover", stuck["job"]).stderr)
         self.bring_dh2_back()
         self.assert_nothing_left()
 
