@@ -170,5 +170,28 @@ class DefragFive(DefragCase):
         self.assert_nothing_left()
 
 
+class DefragOldest(DefragCase):
+    """etcd 3.4 has no etcdutl: its etcdctl works on the copy."""
+
+    seconds = 45
+    lab_options = {"hosts": 3, "members": 3, "keys": 300, "suite": "bookworm"}
+
+    def test_shrinks(self):
+        self.write_history(8)
+        with self.lab.writer() as writer:
+            said, job = self.defrag("--compact")
+        writer.check(expect_writes=20)
+        self.assertIn("defragmented 3 of 3 members", said)
+        self.assertEqual([r["outage"] for r in job["restarts"]], [False] * 3)
+        self.assertLess(max(self.sizes().values()), 4 * MIB)
+        self.assert_no_copy()
+
+
+class DefragNewest(DefragOldest):
+    """etcd 3.5.30."""
+
+    lab_options = {"hosts": 3, "members": 3, "keys": 300, "etcd_version": "3.5.30"}
+
+
 if __name__ == "__main__":
     unittest.main()

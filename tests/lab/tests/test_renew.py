@@ -246,6 +246,27 @@ for _tls in switches.SWITCHES["tls"][0][1:]:
     setattr(RenewShapes, f"test_{_tls.replace('-', '_')}", lambda self, tls=_tls: self.check(2, tls=tls) and None)
 
 
+class RenewOldest(Renewing, LabCase):
+    """etcd 3.4.23, with client certificates."""
+
+    seconds = 60
+    lab_options = {"hosts": 3, "members": 3, "keys": 30, "suite": "bookworm", "switches": {"client_auth": "cert"}}
+
+    def test_three_members(self):
+        before = self.own_certificates()
+        with self.lab.writer() as writer:
+            _, job = self.renew()
+        writer.check(expect_writes=20)
+        self.assertEqual({r["outage"] for r in job["restarts"]}, {False})
+        self.assert_renewed(before)
+
+
+class RenewNewest(RenewOldest):
+    """etcd 3.5.30, with client certificates."""
+
+    lab_options = {"hosts": 3, "members": 3, "keys": 30, "etcd_version": "3.5.30", "switches": {"client_auth": "cert"}}
+
+
 class RenewTakeover(Renewing, LabCase):
     seconds = 120
     lab_options = {"hosts": 3, "members": 3, "keys": 30, "meson_options": ["-Dfailpoints=true"]}
