@@ -18,7 +18,7 @@ The start of a step is logged only in the journal of the job's worker, _dhetcd-j
 
 # FIELDS
 
-A field that does not apply to an event is absent.
+Every event has *MESSAGE_ID*. Any other field is absent where it does not apply.
 
 *DHETCD_JOB*
 	The job's ID, 8 hexadecimal digits.
