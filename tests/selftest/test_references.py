@@ -23,7 +23,7 @@ class References(unittest.TestCase):
     def test_each_kind_is_found(self):
         with tempfile.TemporaryDirectory() as folder:
             copy = pathlib.Path(folder)
-            for part in ("src", "contrib"):
+            for part in ("src", "contrib", "tests/bench"):
                 shutil.copytree(TREE / part, copy / part)
             for page in TREE.glob("*.md"):
                 shutil.copy(page, copy)
