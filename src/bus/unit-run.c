@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "names.h"
+#include "signal-sender.h"
 #include "units/unit-failure.h"
 
 #define TIMEOUT_MAX (7 * 24 * 3600 * USEC_PER_SEC)
@@ -85,6 +86,9 @@ static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *reter
         const char *path, *unit, *result;
         Wait *w = userdata;
         uint32_t id;
+
+        if (!signal_is_authentic(m))
+                return 0;
 
         if (!w->result && sd_bus_message_read(m, "uoss", &id, &path, &unit, &result) >= 0 && streq(path, w->path))
                 w->result = strdup(result);

@@ -11,6 +11,7 @@
 #include "basic/string-util.h"
 #include "bus/host-state.h"
 #include "bus/names.h"
+#include "bus/signal-sender.h"
 #include "cli.h"
 #include "job-text.h"
 #include "journal-follow.h"
@@ -191,6 +192,9 @@ static void on_state(Follow *f, const char *state, const char *text) {
 static int on_job_changed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
         const char *job, *state, *text;
         Follow *f = userdata;
+
+        if (!signal_is_authentic(signal))
+                return 0;
 
         if (sd_bus_message_read(signal, "sss", &job, &state, &text) >= 0 && streq(job, f->job))
                 on_state(f, state, text);

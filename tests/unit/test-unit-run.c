@@ -24,8 +24,9 @@ typedef enum Manner {
         END_THEN_ANSWER,  /* the job is gone before we know its name */
         OTHERS_END_FIRST, /* jobs of the same unit and of others */
         MANY_OTHERS_END_FIRST,
-        ANSWER_ONLY, /* the job never ends */
-        NOTHING,     /* no answer */
+        FORGED_END_FIRST, /* another account addresses a signal to us */
+        ANSWER_ONLY,      /* the job never ends */
+        NOTHING,          /* no answer */
         ERROR,
         HANG_UP, /* after the answer */
         HANG_UP_AT_ONCE,
@@ -42,13 +43,18 @@ typedef struct Fixture {
 
 /* ---- the false systemd ---- */
 
-static void send_removed(Fixture *f, const char *job, const char *unit, const char *result) {
+static void send_removed_to(Fixture *f, const char *destination, const char *job, const char *unit,
+                            const char *result) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
 
         assert_true(sd_bus_message_new_signal(f->server, &m, SYSTEMD_PATH, SYSTEMD_MANAGER, "JobRemoved") >= 0);
         assert_true(sd_bus_message_append(m, "uoss", UINT32_C(7), job, unit, result) >= 0);
         assert_true(sd_bus_message_set_sender(m, SYSTEMD_SERVICE) >= 0);
-        assert_true(sd_bus_send(f->server, m, NULL) >= 0);
+        assert_true(sd_bus_send_to(f->server, m, destination, NULL) >= 0);
+}
+
+static void send_removed(Fixture *f, const char *job, const char *unit, const char *result) {
+        send_removed_to(f, /* destination= */ NULL, job, unit, result);
 }
 
 static int on_hang_up(sd_event_source *s, void *userdata) {
@@ -87,6 +93,9 @@ static int on_job_call(sd_bus_message *m, void *userdata, sd_bus_error *reterr) 
         case MANY_OTHERS_END_FIRST:
                 for (unsigned i = 0; i < 100; i++)
                         send_removed(f, OTHER_JOB, UNIT, "canceled");
+                break;
+        case FORGED_END_FIRST:
+                send_removed_to(f, ":1.7", OUR_JOB, UNIT, "done");
                 break;
         default:
                 break;
@@ -262,6 +271,7 @@ static void test_manners(void **state) {
                 { END_THEN_ANSWER, -EIO, "failed", LONG },
                 { OTHERS_END_FIRST, -EIO, "failed", LONG },
                 { MANY_OTHERS_END_FIRST, -EIO, "failed", LONG },
+                { FORGED_END_FIRST, -EIO, "failed", LONG },
                 { ANSWER_ONLY, -ETIMEDOUT, "timeout", 50 * USEC_PER_MSEC },
                 { NOTHING, -ETIMEDOUT, "timeout", 50 * USEC_PER_MSEC },
                 { HANG_UP, -ECONNRESET, NULL, LONG },

@@ -8,6 +8,7 @@
 #include "basic/names/node-name.h"
 #include "basic/files/fs.h"
 #include "bus/names.h"
+#include "bus/signal-sender.h"
 #include "bus/unit-run.h"
 #include "bus/units/unit-failure.h"
 #include "bus/units/unit-io.h"
@@ -100,8 +101,8 @@ static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_e
         const char *unit;
         int r;
 
-        if (sd_bus_message_skip(signal, "uo") < 0 || sd_bus_message_read(signal, "s", &unit) < 0 ||
-            !streq(unit, probe->unit))
+        if (!signal_is_authentic(signal) || sd_bus_message_skip(signal, "uo") < 0 ||
+            sd_bus_message_read(signal, "s", &unit) < 0 || !streq(unit, probe->unit))
                 return 0;
 
         r = read_probe_answer(probe, &answer, &why);

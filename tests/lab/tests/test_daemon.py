@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""dhetcdd's own duties, on one host: pruning, notifying."""
+"""dhetcdd's own duties, on one host: pruning, notifying, following a job."""
 
 import json
+import time
 import unittest
 
 from support import REFUSED, SUCCEEDED, WARNING, LabCase
@@ -42,6 +43,47 @@ class Daemon(LabCase):
             "dh1", "--identifier=dhetcd-notify", f"--priority={WARNING}"), 60)
         state = ["systemctl", "show", "--value", "-pActiveState", f"dhetcd-notify@{job}"]
         self.wait("the unit has ended well", lambda: self.lab.exec("dh1", state).stdout == "inactive\n", 60)
+
+
+class Signals(LabCase):
+    seconds = 10
+    lab_options = {"hosts": 1, "members": 1, "meson_options": ["-Dfailpoints=true"]}
+
+    def test_of_other_accounts_are_ignored(self):
+        """The bus lets every account address a signal to any connection, past the sender that its match names."""
+        def busctl(*argv):
+            return json.loads(self.lab.exec("dh1", ["busctl", "--json=short", *argv]).stdout)
+
+        def emit(path, interface, *signal):
+            ours = [peer["name"] for peer in busctl("list", "--unique") if str(peer["process"]).startswith("dhetcd")]
+            self.assertGreaterEqual(len(ours), 2)
+            for name in ours:
+                done = self.as_user("nobody", "busctl", "emit", f"--destination={name}", path, interface, *signal)
+                self.assertEqual(done.returncode, 0, done.stderr)
+
+        def shown():
+            return json.loads(self.dhetcd("--json=short", "show", job).stdout)
+
+        self.wait_at("run.save.after-intent")
+        self.addCleanup(self.disarm)
+        self.lab.exec("dh1", ["systemctl", "start", "--no-block", "dhetcd-backup"])
+        self.wait("the job waits", self.is_reached)
+        job = self.newest_job()["job"]
+        self.wait("dhetcdd shows the worker's status", lambda: "save:" in shown()["text"], 10)
+
+        unit = busctl("call", "org.freedesktop.systemd1", "/org/freedesktop/systemd1",
+                      "org.freedesktop.systemd1.Manager", "GetUnit", "s", f"dhetcd-job-{job}.service")["data"][0]
+        emit("/org/dhetcd1", "org.dhetcd1.Manager", "JobChanged", "sss", job, "succeeded", "forged")
+        emit(unit, "org.freedesktop.DBus.Properties", "PropertiesChanged", "sa{sv}as",
+             "org.freedesktop.systemd1.Service", "1", "StatusText", "s", "forged", "0")
+        self.assertNotIn("forged", shown()["text"])
+        time.sleep(2)  # a client that believes in the end leaves within half a second
+        state = ["systemctl", "show", "--value", "-pActiveState", "dhetcd-backup"]
+        self.assertEqual(self.lab.exec("dh1", state).stdout, "activating\n")
+
+        self.disarm()
+        self.wait("the client has seen the true end", lambda: self.lab.exec("dh1", state).stdout == "inactive\n", 15)
+        self.assertEqual(self.job(job)["state"], "succeeded")
 
 
 if __name__ == "__main__":
