@@ -121,22 +121,52 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
 }
 
 static int read_properties(sd_bus_message *m, UnitState *s) {
-        int r = sd_bus_message_enter_container(m, 'a', "{sv}");
+        int r;
 
-        while (r >= 0 && (r = sd_bus_message_enter_container(m, 'e', "sv")) > 0) {
+        r = sd_bus_message_enter_container(m, 'a', "{sv}");
+        if (r < 0)
+                return r;
+
+        while ((r = sd_bus_message_enter_container(m, 'e', "sv")) > 0) {
                 const char *name;
 
                 r = sd_bus_message_read(m, "s", &name);
-                if (r >= 0)
-                        r = read_property(m, name, s);
-                if (r >= 0)
-                        r = sd_bus_message_exit_container(m);
+                if (r < 0)
+                        return r;
+
+                r = read_property(m, name, s);
+                if (r < 0)
+                        return r;
+
+                r = sd_bus_message_exit_container(m);
+                if (r < 0)
+                        return r;
         }
+        return r;
+}
+
+static int read_all_properties(sd_bus_message *m, UnitState *s) {
+        int r;
+
+        r = read_properties(m, s);
+        if (r < 0)
+                return r;
+        if (!s->load_state || !s->active_state || !s->sub_state)
+                return -EBADMSG;
+
         s->result = s->result ?: strdup("");
         s->status_text = s->status_text ?: strdup("");
-        return r < 0                                                                             ? r
-               : s->load_state && s->active_state && s->sub_state && s->result && s->status_text ? 0
-                                                                                                 : -EBADMSG;
+        return s->result && s->status_text ? 0 : -ENOMEM;
+}
+
+int unit_read_changes(sd_bus_message *signal, UnitState *ret) {
+        int r;
+
+        r = sd_bus_message_skip(signal, "s");
+        if (r < 0)
+                return r;
+
+        return read_properties(signal, ret);
 }
 
 static int query_systemd(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
@@ -162,7 +192,7 @@ int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr
         if (r >= 0)
                 r = query_systemd(bus, path, "org.freedesktop.DBus.Properties", "GetAll", "", &properties, &e);
         if (r >= 0)
-                r = read_properties(properties, &s);
+                r = read_all_properties(properties, &s);
         if (r < 0)
                 return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, e.message ?: strerror(-r));
         if (query_systemd(bus, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitFileState", unit, &file, NULL) >= 0)

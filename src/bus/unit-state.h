@@ -37,3 +37,7 @@ bool unit_has_processes(const UnitState *s);
 
 /* Reads the unit's state from systemd. Blocks for at most 20 s. */
 int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) _must_check_;
+
+/* Reads what a unit's signal PropertiesChanged carries; the other members stay NULL or 0. The caller calls
+ * unit_state_done() also after a failure. */
+int unit_read_changes(sd_bus_message *signal, UnitState *ret) _must_check_;

@@ -2,14 +2,15 @@
 
 /* The transient unit of one job, from before its start until it has stopped.
  *
- * Signals only wake this up; what is true is queried each time, so that it does not matter whether the unit was
- * started now, by an earlier run of the daemon, or ended hours ago. Only once the unit has stopped, its
+ * A signal gives the worker's status. Whether the unit has ended is always queried, so that it does not matter whether
+ * it was started now, by an earlier run of the daemon, or ended hours ago. Only once the unit has stopped, its
  * ExecStopPost= included, is the transaction's log read, and the log alone decides what comes next. */
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
+#include "bus/signal-sender.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
 #include "bus/units/unit-failure.h"
@@ -105,11 +106,21 @@ static void arm_run_timer(JobRun *t, uint64_t delay) {
                           "No timer could be set for %s, so only its signals are monitored", t->unit);
 }
 
+/* A query makes systemd compute hundreds of properties, and holds up the calls to this host meanwhile. So a change of
+ * the status causes none. systemd signals every change for the interface Unit, too, which has the active state. */
 static int on_properties_changed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
+        _cleanup_(unit_state_done) UnitState changes = {};
         JobRun *t = userdata;
+        int r;
 
-        if (!t->starting)
+        if (t->starting || !signal_is_authentic(signal))
+                return 0;
+
+        r = unit_read_changes(signal, &changes);
+        if (r < 0 || !t->alive || (changes.active_state && !unit_has_processes(&changes)))
                 arm_run_timer(t, 0); /* several signals cause one check */
+        else if (changes.status_text && *changes.status_text)
+                manager_show_job(t->manager, t->job, changes.status_text);
         return 0;
 }
 
