@@ -65,8 +65,8 @@ that change, and the journal names it.
 *trust-new-ca*: nothing on the page
 	Needed only if a member would not accept the new node as a peer, or would refuse the certificates of its clients. Each
 	member then trusts the new CA, or self-signed certificate, in addition to the present ones, and is restarted for that. The
-	members restart one at a time; the leader comes last, after it has transferred its leadership. The new nodes begin to unpack
-	the package during the restarts. If the package does not show a node's certificate, it is unpacked before them. Undo: the
+	members restart one at a time; the leader comes last, after it has transferred its leadership. During the restarts, the new nodes
+	do the work of *unpack*. If the package does not show a node's certificate, it is unpacked before them. Undo: the
 	members get their old files back, without a restart.
 
 	After a restart, etcd waits up to two election timeouts for a leader, and serves no clients during that time. The only

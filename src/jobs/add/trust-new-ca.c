@@ -11,6 +11,7 @@
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
 #include "jobs/view/view.h"
+#include "unpack-beside.h"
 #include "unpack-package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
@@ -160,6 +161,10 @@ static bool restart_all(Work *w, const Host *h) {
         return true;
 }
 
+static int restart_members(Work *w, char **reterr) {
+        return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
+}
+
 static int trust_on_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(lacking_done) Lacking lacking = {};
@@ -174,6 +179,16 @@ static int trust_on_host(Work *w, Host *h, char **reterr) {
                 return -ENOMEM;
         return host_configure(h->client, w->job, step_trust_new_ca.name,
                               &(ConfigureRequest){ .peer_trust = peers, .client_trust = users }, CALL_TIMEOUT, reterr);
+}
+
+static int prepare_host(Work *w, Host *h, char **reterr) {
+        int r;
+
+        r = unpack_beside_prepare(w, h, reterr);
+        if (r < 0 || !is_member(w, h))
+                return r;
+
+        return trust_on_host(w, h, reterr);
 }
 
 static int unpack_if_needed(Work *w, char **reterr) {
@@ -231,7 +246,7 @@ static int restart_if_refused(Work *w, char **reterr) {
                         w,
                         "the members' files have the CA, but a running member refuses %s, so the members are restarted",
                         node->address);
-                return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
+                return restart_members(w, reterr);
         }
         return 0;
 }
@@ -239,6 +254,7 @@ static int restart_if_refused(Work *w, char **reterr) {
 static int trust_new_ca_apply(void *world, char **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         Work *w = world;
+        bool unpacked;
         int r;
 
         r = unpack_if_needed(w, reterr);
@@ -251,16 +267,13 @@ static int trust_new_ca_apply(void *world, char **reterr) {
         if (!lacks_any(&lacking))
                 return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
 
-        r = on_hosts(w, is_member, trust_on_host, reterr);
-        if (r < 0)
-                return r;
-
-        r = unpack_begin(w, reterr);
+        unpacked = unpack_was_begun(w);
+        r = unpacked ? on_hosts(w, is_member, trust_on_host, reterr) : on_hosts(w, NULL, prepare_host, reterr);
         if (r < 0)
                 return r;
 
         work_progress(w, "the CA is new: members are restarted one at a time so that they trust both");
-        return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
+        return unpacked ? restart_members(w, reterr) : unpack_beside(w, restart_members, reterr);
 }
 
 static int trust_new_ca_prove(void *world, char **reterr) {

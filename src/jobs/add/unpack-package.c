@@ -64,8 +64,7 @@ static int unpack_on_host(Work *w, Host *h, char **reterr) {
         return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
 }
 
-/* etcd joins only with an empty data directory. */
-static int prepare_data(Work *w, Host *h, char **reterr) {
+int unpack_prepare_data(Work *w, Host *h, char **reterr) {
         return host_prepare_data_directory(h->client, w->job, step_unpack.name,
                                            &(PrepareDataDirectoryRequest){ .move_aside = w->request->move_data_aside },
                                            CALL_TIMEOUT, reterr);
@@ -93,8 +92,7 @@ static int check_new(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-/* The call that takes most of the step's time. */
-static int use_package(Work *w, Host *h, char **reterr) {
+int unpack_use_package(Work *w, Host *h, char **reterr) {
         if (h->joins == 0)
                 return finish_host(w, h, /* check= */ true, reterr);
         return unpack_on_host(w, h, reterr);
@@ -107,35 +105,14 @@ static int prepare_host(Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = use_package(w, h, reterr);
+        r = unpack_use_package(w, h, reterr);
         if (r < 0 || h->joins == 0)
                 return r;
 
-        return prepare_data(w, h, reterr);
+        return unpack_prepare_data(w, h, reterr);
 }
 
-static int begin_on_host(Work *w, Host *h, char **reterr) {
-        char digest[DIGEST_HEX_SIZE];
-        int r;
-
-        if (work_changes(&step_unpack, h)) {
-                r = host_snapshot(h->client, w->job, step_unpack.name, CALL_TIMEOUT, digest, reterr);
-                if (r < 0)
-                        return r;
-        }
-
-        r = deliver_package(w, h, reterr);
-        if (r < 0)
-                return r;
-
-        host_client_set_ahead(h->client, true);
-        r = use_package(w, h, reterr);
-        host_client_set_ahead(h->client, false);
-        return r;
-}
-
-/* Gathers the arguments of Unpack once: a host takes a call for a repetition only if its request is the same. */
-static int gather_arguments(Work *w, char **reterr) {
+int unpack_gather_arguments(Work *w, char **reterr) {
         _cleanup_json_ json_t *settings = NULL, *membership = NULL;
         const Host *source = settings_source(w);
         int r;
@@ -165,7 +142,7 @@ static int unpack_apply(void *world, char **reterr) {
         if (txn_recall(w->transaction, UNPACKED_EARLY))
                 return 0;
 
-        r = gather_arguments(w, reterr);
+        r = unpack_gather_arguments(w, reterr);
         if (r < 0)
                 return r;
 
@@ -177,14 +154,14 @@ static int unpack_apply(void *world, char **reterr) {
         return on_hosts(w, is_new, check_new, reterr);
 }
 
-static bool was_unpacked(const Work *w) {
+bool unpack_was_begun(const Work *w) {
         return work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY);
 }
 
 int unpack_early(Work *w, char **reterr) {
         int r;
 
-        if (was_unpacked(w))
+        if (unpack_was_begun(w))
                 return 0;
 
         r = unpack_apply(w, reterr);
@@ -192,24 +169,6 @@ int unpack_early(Work *w, char **reterr) {
                 return r;
 
         return txn_remember(w->transaction, UNPACKED_EARLY, json_true(), reterr);
-}
-
-int unpack_begin(Work *w, char **reterr) {
-        int r;
-
-        if (was_unpacked(w))
-                return 0;
-
-        /* The step will send the members' facts as they are with their new trust. */
-        r = on_hosts(w, is_member, describe_host, reterr);
-        if (r < 0)
-                return r;
-
-        r = gather_arguments(w, reterr);
-        if (r < 0)
-                return r;
-
-        return on_hosts(w, NULL, begin_on_host, reterr);
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {
