@@ -47,8 +47,19 @@ static int receives_entries(Work *w, char **reterr) {
         }
 }
 
-/* The host's facts are from before this call, of "start" at the earliest, so one question shows a restart since. */
 int learner_in_sync(Work *w, char **reterr) {
+        int r;
+
+        r = cluster_caught_up(w, work_node(w), w->config->sync_margin, NULL, NULL,
+                              reterr); /* and is that member still */
+        if (r <= 0)
+                return r;
+
+        return receives_entries(w, reterr);
+}
+
+/* The host's facts are from before this call, so one question shows a restart since. */
+int learner_is_steady(Work *w, char **reterr) {
         Host *new = work_node(w);
         _cleanup_free_ char *before = strdup(invocation_of(new));
         int r;
@@ -56,11 +67,7 @@ int learner_in_sync(Work *w, char **reterr) {
         if (!before)
                 return -ENOMEM;
 
-        r = cluster_caught_up(w, new, w->config->sync_margin, NULL, NULL, reterr); /* and is that member still */
-        if (r <= 0)
-                return r;
-
-        r = receives_entries(w, reterr);
+        r = learner_in_sync(w, reterr);
         if (r <= 0)
                 return r;
 

@@ -4,6 +4,9 @@
 #include "jobs/core/work.h"
 
 /* Whether the learner is alive and in sync now: it applies an entry that the leader writes for this, with all before
- * it, and its unit is not restarted meanwhile. etcd itself promotes a learner that is dead or 10 % behind. 1 in sync;
+ * it. etcd itself promotes a learner that is dead or 10 % behind. 1 in sync;
  * 0 not yet (*reterr says why); negative: it cannot become so, or canceled. */
 int learner_in_sync(Work *w, char **reterr) _must_check_;
+
+/* The same, and its unit has not been restarted since the job last asked its host. */
+int learner_is_steady(Work *w, char **reterr) _must_check_;

@@ -58,7 +58,7 @@ static int promote_once(Work *w, char **reterr) {
         Host *leader;
         int r;
 
-        r = learner_in_sync(w, reterr);
+        r = learner_is_steady(w, reterr);
         if (r <= 0)
                 return r < 0 ? r : -EAGAIN;
         r = cluster_leader(w, &leader, reterr);
