@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "basic/error.h"
+#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "request.h"
@@ -24,24 +25,56 @@ static bool is_plain_value(const char *key, const char *value) {
                 (*value && value[strspn(value, "0123456789")] == '\0'));
 }
 
-int edit_config(const Stage *s, const json_t *values, char **reterr) {
-        _cleanup_free_ char *path = NULL;
-        ConfigEdit edits[EDITS_MAX];
+/* Returns the number of edits, which borrow from `values`. */
+static int list_edits(const json_t *values, ConfigEdit ret[static EDITS_MAX], char **reterr) {
         const char *key;
         json_t *value;
         size_t n = 0;
-        int r;
 
-        if (json_object_size(values) == 0)
-                return 0;
-        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
-        if (r < 0)
-                return r;
         json_object_foreach ((json_t *) values, key, value) {
                 if (n >= EDITS_MAX)
                         return fail(reterr, -E2BIG, "more than %u values for %s", EDITS_MAX, DH_ETCD_CONFIG);
-                edits[n++] =
-                        (ConfigEdit){ key, json_string_value(value), is_plain_value(key, json_string_value(value)) };
+                ret[n++] = (ConfigEdit){ key, json_string_value(value), is_plain_value(key, json_string_value(value)) };
         }
-        return config_yaml_edit_file(path, edits, n, reterr);
+        return (int) n;
+}
+
+int edit_config(const Stage *s, const json_t *values, char **reterr) {
+        _cleanup_free_ char *path = NULL;
+        ConfigEdit edits[EDITS_MAX];
+        int n, r;
+
+        n = list_edits(values, edits, reterr);
+        if (n <= 0)
+                return n;
+
+        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
+        if (r < 0)
+                return r;
+
+        return config_yaml_edit_file(path, edits, (size_t) n, reterr);
+}
+
+int edit_config_prove(const json_t *values, char **reterr) {
+        _cleanup_free_ char *text = NULL, *edited = NULL;
+        ConfigEdit edits[EDITS_MAX];
+        size_t size, edited_size;
+        int n, r;
+
+        n = list_edits(values, edits, reterr);
+        if (n <= 0)
+                return n;
+
+        r = untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, reterr);
+        if (r < 0)
+                return r;
+
+        r = config_yaml_edit(text, size, edits, (size_t) n, &edited, &edited_size, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
+        if (r > 0)
+                return fail(reterr, -EUCLEAN,
+                            "%s lacks the values that the job has just written. Stop the process that rewrites it",
+                            DH_ETCD_CONFIG);
+        return 0;
 }

@@ -30,18 +30,37 @@ static int configure(const Call *c, const Stage *s, char **reterr) {
         return 0;
 }
 
-int configure_run(const Call *c, json_t **ret, char **reterr) {
-        bool check = c->request.configure.check;
-        const char *made = c->request.configure.made;
-        int r = 0, changed = 0;
+/* Returns how many files have changed. */
+static int change_files(const Call *c, char **reterr) {
+        const ConfigureRequest *q = &c->request.configure;
+        int made, edited, r;
 
-        if (made && !check)
-                changed = r = stage_replace(c, made, reterr);
-        if (r >= 0)
-                r = check ? stage_rehearse(c, configure, reterr) : stage_run(c, configure, STAGE_REPLACE, reterr);
+        made = q->made ? stage_replace(c, q->made, reterr) : 0;
+        if (made < 0)
+                return made;
+
+        edited = stage_run(c, configure, STAGE_REPLACE, reterr);
+        if (edited < 0)
+                return edited;
+
+        /* A file that somebody else keeps changing keeps their content. */
+        r = edit_config_prove(q->values, reterr);
         if (r < 0)
                 return r;
-        changed = check ? 0 : changed + r;
+
+        return made + edited;
+}
+
+int configure_run(const Call *c, json_t **ret, char **reterr) {
+        int changed = 0, r;
+
+        if (c->request.configure.check)
+                r = stage_rehearse(c, configure, reterr);
+        else
+                r = changed = change_files(c, reterr);
+        if (r < 0)
+                return r;
+
         if (changed > 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%i configuration file%s of this host changed", changed,
                            changed == 1 ? "" : "s");

@@ -114,20 +114,6 @@ static int finish_apply(void *world, char **reterr) {
         return on_hosts(world, NULL, apply_to_host, reterr);
 }
 
-static int finish_prove(void *world, char **reterr) {
-        Work *w = world;
-        _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
-        int r = cluster ? on_hosts(w, NULL, describe_host, reterr) : -ENOMEM;
-
-        FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (r >= 0 && h->number > 0 && !host_leaves(h) &&
-                    (!streq(h->facts.config.initial_cluster, cluster) ||
-                     !streq(h->facts.config.initial_cluster_state, "new")))
-                        r = fail(reterr, -EUCLEAN, "%s: %s does not list all members, with the state \"new\"",
-                                 h->address, DH_ETCD_CONFIG);
-        return r;
-}
-
 static void finish_foresee(void *world, StepForecast *f) {
         f->why = "a running etcd does not read these files, so no restart is needed";
 }
@@ -139,5 +125,4 @@ const Step step_finish = {
         .undoes = "only by \"dhetcd rollback\": every host gets its old files back",
         .foresee = finish_foresee,
         .apply = finish_apply,
-        .prove = finish_prove,
 };
