@@ -22,6 +22,8 @@ typedef struct Diff {
         const char *const *shown;
         json_t *list;
         size_t paths, size;
+        const TreeEntry *last_old, *last_new; /* the contents that were compared last */
+        char *last_hunks;
 } Diff;
 
 /* ---- contents ---- */
@@ -45,19 +47,28 @@ static char *read_content(const char *snapshot, const TreeEntry *e) {
         return TAKE_PTR(text);
 }
 
-/* NULL where it is not to be shown, or nothing differs. */
-static char *diff_contents(const Diff *d, const TreeEntry *a, const TreeEntry *b) {
-        _cleanup_free_ char *old = NULL, *new = NULL, *diff = NULL;
-        const char *hunks;
+/* NULL where nothing differs. Caller frees. */
+static char *find_hunks(const Diff *d, const TreeEntry *a, const TreeEntry *b) {
+        _cleanup_free_ char *old = read_content(d->before, a), *new = read_content(d->after, b), *diff = NULL;
 
-        if (!is_shown(d, a) || !is_shown(d, b))
-                return NULL;
-        old = read_content(d->before, a);
-        new = read_content(d->after, b);
         if (!old || !new || diff_texts(old, new, "", &diff) < 0)
                 return NULL;
-        hunks = strstr(diff, "@@ "); /* the list has the names */
-        return hunks && d->size + strlen(hunks) <= DIFFS_SIZE_MAX ? strdup(hunks) : NULL;
+        return copy_or_null(strstr(diff, "@@ ")); /* the list has the names */
+}
+
+/* NULL where it is not to be shown, or nothing differs. The endpoints of all client folders change alike, and each
+ * comparison starts a program. */
+static const char *diff_contents(Diff *d, const TreeEntry *a, const TreeEntry *b) {
+        if (!is_shown(d, a) || !is_shown(d, b))
+                return NULL;
+
+        if (!d->last_old || !streq(d->last_old->content, a->content) || !streq(d->last_new->content, b->content)) {
+                free(d->last_hunks);
+                d->last_hunks = find_hunks(d, a, b);
+                d->last_old = a;
+                d->last_new = b;
+        }
+        return d->last_hunks && d->size + strlen(d->last_hunks) <= DIFFS_SIZE_MAX ? d->last_hunks : NULL;
 }
 
 /* ---- differences ---- */
@@ -92,12 +103,10 @@ static int add_diff_entry(Diff *d, const char *path, const char *what, const cha
 
 static int compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
         const char *what = what_differs(a, b);
-        _cleanup_free_ char *diff = NULL;
 
         if (!what || ++d->paths > PATHS_MAX)
                 return 0;
-        diff = diff_contents(d, a, b);
-        return add_diff_entry(d, (a ?: b)->path, what, diff);
+        return add_diff_entry(d, (a ?: b)->path, what, diff_contents(d, a, b));
 }
 
 int snapshot_diff(const char *before, const char *after, const char *const *shown, json_t **ret, char **reterr) {
@@ -112,6 +121,7 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
                 r = snapshot_load(after, &now, NULL, reterr);
         while (r >= 0 && tree_next(then, now, at, &a, &b))
                 r = compare(&d, a, b);
+        free(d.last_hunks);
         if (r < 0)
                 return r;
         if (d.paths > PATHS_MAX &&
