@@ -6,6 +6,7 @@
 
 #include <curl/curl.h>
 #include <fcntl.h>
+#include <openssl/ssl.h>
 #include <pwd.h>
 
 #include "basic/error.h"
@@ -217,6 +218,7 @@ static int survey(const SurveyRequest *request, json_t *answer) {
         /* Once for all tasks, and before any thread exists. */
         if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
                 return -ENOMEM;
+        SSL_CTX_free(SSL_CTX_new(TLS_client_method())); /* the first context loads all of OpenSSL's algorithms */
 
         r = start_all(&tasks, request, answer);
         if (r < 0)
