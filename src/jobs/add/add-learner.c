@@ -10,6 +10,7 @@
 #include "jobs/steps/steps.h"
 
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */
+#define FIRST_PAUSE (10 * USEC_PER_MSEC)      /* after promote_wait() those 5 s are all but over */
 #define EARLY_VOTERS_MIN 3U
 #define TOO_FEW_VOTERS "the cluster has fewer than three members"
 
@@ -81,7 +82,7 @@ static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
 static int add_learner_apply(void *world, char **reterr) {
         Work *w = world;
         Host *new = learner_host(w);
-        uint64_t deadline = now_boot() + UNHEALTHY_TIMEOUT, id = 0;
+        uint64_t deadline = now_boot() + UNHEALTHY_TIMEOUT, pause = FIRST_PAUSE, id = 0;
 
         for (;;) {
                 _cleanup_free_ char *why = NULL;
@@ -93,9 +94,10 @@ static int add_learner_apply(void *world, char **reterr) {
                         return fail(reterr, r, "%s", error_text(why, r));
                 work_progress(w, "waiting: etcd adds no member until all voters have been connected for 5 s");
                 relay_scripts(w);
-                r = work_sleep(w, POLL_INTERVAL);
+                r = work_sleep(w, pause);
                 if (r < 0)
                         return r;
+                pause = pause < POLL_INTERVAL ? pause + FIRST_PAUSE : POLL_INTERVAL;
         }
 
         work_progress_of(w, new, &(Progress){}, "%s is learner %" PRIx64, new->address, id);
