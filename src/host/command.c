@@ -47,6 +47,18 @@ static void add_copies(UnitProperties *p, const Command *c) {
         }
 }
 
+static void add_runtime_directory(UnitProperties *p, const char *unit) {
+        _cleanup_free_ char *name = strndup(unit, strlen(unit) - strlen(".service"));
+
+        if (!name) {
+                RET_GATHER(p->error, -ENOMEM);
+                return;
+        }
+
+        unit_property(p, "RuntimeDirectory", "as", 1, name);
+        unit_property(p, "RuntimeDirectoryMode", "u", 0700);
+}
+
 static int command_message(sd_bus *bus, const Command *c, const char *unit, const char *input, const char *output,
                            sd_bus_message **ret) {
         UnitProperties p;
@@ -56,7 +68,9 @@ static int command_message(sd_bus *bus, const Command *c, const char *unit, cons
         if (r < 0)
                 return r;
 
-        unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "Type", "s", c->stays ? "notify" : "oneshot");
+        if (c->stays)
+                add_runtime_directory(&p, unit);
         unit_property(&p, "AddRef", "b", 1);
         unit_property(&p, "TimeoutStartUSec", "t", c->timeout);
         if (input)

@@ -47,7 +47,7 @@ static const Field script_output_fields[] = { STRING(ScriptOutput, script) };
 static const Field try_connect_fields[] = { ARRAY(TryConnect, urls) };
 static const Field survey_fields[] = {
         ARRAY(Survey, peers), OBJECT(Survey, listen), OBJECT(Survey, clients), OBJECT(Survey, configure),
-        STRING(Survey, etcd), STRING(Survey, etcd_user), BOOL(Survey, package), BOOL(Survey, cnf),
+        STRING(Survey, etcd), STRING(Survey, etcd_user), BOOL(Survey, package), BOOL(Survey, cnf), BOOL(Survey, stay),
 };
 static const Field set_timer_fields[] = { STRING(SetTimer, node), OBJECT(SetTimer, schedule) };
 static const Field generate_fields[] = {

@@ -59,7 +59,7 @@ typedef struct SurveyRequest {
         const json_t *peers, *listen, *clients;
         const json_t *configure; /* a ConfigureRequest as JSON */
         const char *etcd, *etcd_user;
-        bool package, cnf;
+        bool package, cnf, stay;
 } SurveyRequest;
 
 /* ---- changes ---- */

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <openssl/ssl.h>
 #include <pwd.h>
+#include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
 #include "basic/files/fs.h"
@@ -16,6 +17,7 @@
 #include "deephaven/cnf/cluster-cnf.h"
 #include "parts.h"
 #include "remote/host-requests.h"
+#include "stay.h"
 
 #define ENTRIES_MAX 4096U
 
@@ -215,11 +217,6 @@ static int survey(const SurveyRequest *request, json_t *answer) {
         _cleanup_(tasks_done) Tasks tasks = {};
         int r;
 
-        /* Once for all tasks, and before any thread exists. */
-        if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-                return -ENOMEM;
-        SSL_CTX_free(SSL_CTX_new(TLS_client_method())); /* the first context loads all of OpenSSL's algorithms */
-
         r = start_all(&tasks, request, answer);
         if (r < 0)
                 return r;
@@ -227,10 +224,38 @@ static int survey(const SurveyRequest *request, json_t *answer) {
         return tasks_collect(&tasks, deadline, answer);
 }
 
-int main(int argc, char *argv[]) {
-        _cleanup_json_ json_t *json = NULL, *answer = NULL;
+/* A StayFunction. Returns -EBADMSG for a request that is invalid. */
+static int answer_request(FILE *in, FILE *out) {
+        _cleanup_json_ json_t *json = json_loadf(in, JSON_REJECT_DUPLICATES, NULL), *answer = NULL;
         _cleanup_free_ char *why = NULL;
         SurveyRequest request;
+        int r;
+
+        if (!json_is_object(json)) {
+                fprintf(stderr, "The request is not a JSON object.\n");
+                return -EBADMSG;
+        }
+
+        r = survey_request_read(json, &request, &why);
+        if (r < 0) {
+                fprintf(stderr, "The request is invalid: %s\n", error_text(why, r));
+                return -EBADMSG;
+        }
+
+        answer = json_pack("{s[] s[] s[]}", "failures", "peers", "clients");
+        r = answer ? survey(&request, answer) : -ENOMEM;
+        if (r < 0) {
+                fprintf(stderr, "The survey failed: %s\n", strerror(-r));
+                return r;
+        }
+        if (json_dumpf(answer, out, JSON_COMPACT) < 0 || fflush(out) == EOF)
+                return -EIO;
+
+        return request.stay;
+}
+
+int main(int argc, char *argv[]) {
+        bool stays;
         int r;
 
         if (argc != 1) {
@@ -238,24 +263,20 @@ int main(int argc, char *argv[]) {
                 return 2;
         }
 
-        json = json_loadf(stdin, JSON_REJECT_DUPLICATES, NULL);
-        if (!json_is_object(json)) {
-                fprintf(stderr, "The request is not a JSON object.\n");
-                return 2;
-        }
-
-        r = survey_request_read(json, &request, &why);
-        if (r < 0) {
-                fprintf(stderr, "The request is invalid: %s\n", error_text(why, r));
-                return 2;
-        }
-
-        answer = json_pack("{s[] s[] s[]}", "failures", "peers", "clients");
-        r = answer ? survey(&request, answer) : -ENOMEM;
-        if (r < 0) {
-                fprintf(stderr, "The survey failed: %s\n", strerror(-r));
+        /* Once for all tasks, and before any thread exists. The first context loads all of OpenSSL's algorithms. */
+        if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
+                fprintf(stderr, "libcurl cannot be initialized.\n");
                 return EXIT_FAILURE;
         }
+        SSL_CTX_free(SSL_CTX_new(TLS_client_method()));
 
-        return json_dumpf(answer, stdout, JSON_COMPACT) < 0 || fflush(stdout) == EOF ? EXIT_FAILURE : EXIT_SUCCESS;
+        r = answer_request(stdin, stdout);
+        if (r < 0)
+                return r == -EBADMSG ? 2 : EXIT_FAILURE;
+
+        stays = r > 0 && stay_listen() >= 0;
+        (void) sd_notify(0, "READY=1"); /* the answer is there */
+        if (stays)
+                stay_serve(answer_request);
+        return EXIT_SUCCESS;
 }

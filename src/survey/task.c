@@ -81,7 +81,7 @@ static int run_as(Account account, TaskFunction run, const json_t *input, json_t
 /* The child can write to its own output only: the other descriptors hold the answers of other accounts. */
 static int run_child(const Tasks *tasks, int output, Account account, TaskFunction run, const json_t *input) {
         _cleanup_json_ json_t *answer = json_object(), *result = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ char *why = NULL, *text = NULL;
         int r;
 
         if (!answer || dup2(output, STDOUT_FILENO) < 0)
@@ -91,7 +91,8 @@ static int run_child(const Tasks *tasks, int output, Account account, TaskFuncti
 
         r = run_as(account, run, input, answer, &why);
         result = json_pack("{sO so}", "answer", answer, "error", json_error(r, why));
-        return result && json_dumpfd(result, STDOUT_FILENO, JSON_COMPACT) >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+        text = result ? json_to_text(result, JSON_COMPACT) : NULL;
+        return text && write_all(STDOUT_FILENO, text, strlen(text)) >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run, const json_t *input) {

@@ -13,6 +13,7 @@
 #include "host/clients/client-future.h"
 #include "host/command.h"
 #include "host/method.h"
+#include "survey-again.h"
 
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
 
@@ -85,11 +86,36 @@ static int make_input(const Call *c, const Stage *kept, char **ret, char **reter
         return *ret ? 0 : -ENOMEM;
 }
 
-int survey_run(const Call *c, json_t **ret, char **reterr) {
+/* `kept` has the copies that it sees in place of the host's files, or is NULL. */
+static int run_survey(const Call *c, const Stage *kept, const char *input, char *ret, char **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", NULL };
+        Command command = {
+                "survey", "Checking clients and peers", argv, UNIT_TIMEOUT, .network = true, .input = input
+        };
+        _cleanup_free_ char *name = NULL;
+        int r;
+
+        if (kept) {
+                command.copies = kept->copies;
+                command.roots = kept->roots;
+        } else if (c->job) {
+                r = survey_again(c->job, input, UNIT_TIMEOUT, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
+                if (r != 0)
+                        return r;
+
+                command.stays = c->request.survey.stay;
+                command.name = name = format("survey-%s", c->job);
+                if (!name)
+                        return -ENOMEM;
+        }
+
+        return command_run(c->bus, &command, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
+}
+
+int survey_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
-        Command command = { "survey", "Checking clients and peers", argv, UNIT_TIMEOUT, .network = true };
-        _cleanup_(stage_done) Stage kept = {};
+        _cleanup_(stage_done) Stage future = {};
+        const Stage *kept;
         int r;
 
         if (!output)
@@ -97,20 +123,16 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
         if (!c->request.survey.peers && !c->request.survey.clients)
                 return fail(reterr, -EINVAL, "the request has neither \"peers\" nor \"clients\"");
 
-        r = c->job ? clients_future_open(c, &kept, reterr) : 0;
+        r = c->job ? clients_future_open(c, &future, reterr) : 0;
         if (r < 0)
                 return r;
-        if (r > 0) {
-                command.copies = kept.copies;
-                command.roots = kept.roots;
-        }
+        kept = r > 0 ? &future : NULL;
 
-        r = make_input(c, r > 0 ? &kept : NULL, &input, reterr);
+        r = make_input(c, kept, &input, reterr);
         if (r < 0)
                 return r;
 
-        command.input = input;
-        r = command_run(c->bus, &command, output, SURVEY_ANSWER_SIZE_MAX, reterr);
+        r = run_survey(c, kept, input, output, reterr);
         if (r < 0)
                 return r;
 

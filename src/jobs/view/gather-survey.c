@@ -9,6 +9,8 @@
 #include "jobs/install/cnf-status.h"
 #include "jobs/steps/finish.h"
 
+#define FLAGS_WITH_JOB (SURVEY_FUTURE_FILES | SURVEY_STAY | SURVEY_LAST)
+
 typedef struct Survey {
         View *view;
         SurveyFlags flags;
@@ -195,8 +197,9 @@ static int ask_host(Work *w, const Survey *s, Host *h, const ViewHost *host, jso
                 .etcd = new_node ? etcd_program(s->view, host) : NULL,
                 .package = vendor_files,
                 .cnf = vendor_files,
+                .stay = s->flags & SURVEY_STAY,
         };
-        return host_survey(h->client, configure ? w->job : NULL, &request, ret, reterr);
+        return host_survey(h->client, s->flags & FLAGS_WITH_JOB ? w->job : NULL, &request, ret, reterr);
 }
 
 /* Each login costs a member a bcrypt hash, which is most of a survey's time. */

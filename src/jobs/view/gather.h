@@ -65,7 +65,9 @@ typedef enum SurveyFlags {
         SURVEY_VENDOR_FILES = 1 << 2,  /* the package and cluster.cnf */
         SURVEY_WAITING_NODES = 1 << 3, /* also the client folders of nodes whose etcd has not started */
         SURVEY_KNOWN_LOGINS =
-                1 << 4, /* a folder that has logged in before does so again only if its files have changed */
+                1 << 4,       /* a folder that has logged in before does so again only if its files have changed */
+        SURVEY_STAY = 1 << 7, /* another survey follows, for which the hosts keep their processes */
+        SURVEY_LAST = 1 << 8, /* it is the last of those */
         /* With SURVEY_NEW_NODES: */
         SURVEY_LINK_SPEED = 1 << 5,   /* the leader's host measures how fast it sends to each of them */
         SURVEY_CLIENT_PORTS = 1 << 6, /* every host tries their client port */

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "stay.h"
+
+#include <assert.h>
+#include <poll.h>
+#include <pthread.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+
+#include "bus/survey.h"
+
+static int listener = -EBADF, reading = -EBADF, writing = -EBADF;
+
+static void close_in_child(void) {
+        int *const fds[] = { &listener, &reading, &writing };
+
+        for (size_t i = 0; i < ELEMENTSOF(fds); i++)
+                if (*fds[i] >= 0)
+                        close(TAKE_FD(*fds[i]));
+}
+
+int stay_listen(void) {
+        _cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        struct sockaddr_un address = { .sun_family = AF_UNIX };
+        const char *dir = getenv("RUNTIME_DIRECTORY");
+        int r;
+
+        assert(listener < 0);
+
+        if (fd < 0)
+                return -errno;
+        if (!dir)
+                return -ENOENT;
+
+        r = snprintf(address.sun_path, sizeof(address.sun_path), "%s/" SURVEY_SOCKET, dir);
+        if ((size_t) r >= sizeof(address.sun_path))
+                return -ENAMETOOLONG;
+        if (bind(fd, (struct sockaddr *) &address, sizeof(address)) < 0 || listen(fd, 1) < 0)
+                return -errno;
+
+        r = pthread_atfork(NULL, NULL, close_in_child);
+        if (r != 0)
+                return -r;
+
+        listener = TAKE_FD(fd);
+        return 0;
+}
+
+static FILE *open_stream(int connection, const char *mode) {
+        _cleanup_close_ int fd = dup(connection);
+        FILE *f = fd >= 0 ? fdopen(fd, mode) : NULL;
+
+        if (f)
+                TAKE_FD(fd);
+        return f;
+}
+
+static int serve_one(StayFunction answer) {
+        static const struct timeval timeout = { .tv_sec = SURVEY_TRY_USEC / USEC_PER_SEC };
+        _cleanup_(fclosep) FILE *in = NULL, *out = NULL;
+        _cleanup_close_ int connection = -EBADF;
+
+        if (poll(&(struct pollfd){ .fd = listener, .events = POLLIN }, 1, SURVEY_STAY_USEC / USEC_PER_MSEC) <= 0)
+                return 0;
+
+        connection = accept(listener, NULL, NULL);
+        if (connection < 0 || setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) < 0 ||
+            setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) < 0)
+                return -errno;
+
+        in = open_stream(connection, "r");
+        out = open_stream(connection, "w");
+        if (!in || !out)
+                return -errno;
+
+        close(TAKE_FD(connection));
+        reading = fileno(in);
+        writing = fileno(out);
+        return answer(in, out);
+}
+
+/* A part that is late ends with the unit, so the process does not stay then. */
+static bool has_children(void) {
+        return waitpid(-1, NULL, WNOHANG) >= 0;
+}
+
+void stay_serve(StayFunction answer) {
+        assert(answer);
+        assert(listener >= 0);
+
+        while (!has_children() && serve_one(answer) > 0)
+                ;
+}
