@@ -251,6 +251,23 @@ static int restart_if_refused(Work *w, char **reterr) {
         return 0;
 }
 
+/* It comes before the restarts, which would be in vain otherwise. */
+static int prove_trust(Work *w, char **reterr) {
+        _cleanup_(lacking_done) Lacking lacking = {};
+        int r;
+
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = members_find_lacking(w, &lacking, reterr);
+        if (r < 0)
+                return r;
+        if (lacks_any(&lacking))
+                return fail(reterr, -EUCLEAN, "a member's files lack the new CA although it was added to them");
+        return 0;
+}
+
 static int trust_new_ca_apply(void *world, char **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         Work *w = world;
@@ -272,23 +289,12 @@ static int trust_new_ca_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = prove_trust(w, reterr);
+        if (r < 0)
+                return r;
+
         work_progress(w, "the CA is new: members are restarted one at a time so that they trust both");
         return unpacked ? restart_members(w, reterr) : unpack_beside(w, restart_members, reterr);
-}
-
-static int trust_new_ca_prove(void *world, char **reterr) {
-        _cleanup_(lacking_done) Lacking lacking = {};
-        int r;
-
-        r = on_hosts(world, is_member, describe_host, reterr);
-        if (r < 0)
-                return r;
-
-        r = members_find_lacking(world, &lacking, reterr);
-        if (r < 0)
-                return r;
-
-        return lacks_any(&lacking) ? fail(reterr, -EUCLEAN, "a member does not trust the new CA after its restart") : 0;
 }
 
 static void trust_new_ca_foresee(void *world, StepForecast *f) {
@@ -305,5 +311,4 @@ const Step step_trust_new_ca = {
         .foresee = trust_new_ca_foresee,
         .check = trust_new_ca_check,
         .apply = trust_new_ca_apply,
-        .prove = trust_new_ca_prove,
 };

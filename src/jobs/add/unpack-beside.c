@@ -86,11 +86,6 @@ int unpack_beside(Work *w, int (*restart)(Work *w, char **reterr), char **reterr
         assert(restart);
         assert(!unpack_was_begun(w));
 
-        /* The step will send the members' facts as they are with their new trust. */
-        r = on_hosts(w, is_member, describe_host, reterr);
-        if (r < 0)
-                return r;
-
         r = unpack_gather_arguments(w, reterr);
         if (r < 0)
                 return r;
