@@ -92,8 +92,10 @@ static int add_learner_apply(void *world, char **reterr) {
                         break;
                 if (!cluster_may_pass(r) || now_boot() >= deadline)
                         return fail(reterr, r, "%s", error_text(why, r));
-                work_progress(w, "waiting: etcd adds no member until all voters have been connected for 5 s");
-                relay_scripts(w);
+                if (pause >= POLL_INTERVAL / 2) {
+                        work_progress(w, "waiting: etcd adds no member until all voters have been connected for 5 s");
+                        relay_scripts(w);
+                }
                 r = work_sleep(w, pause);
                 if (r < 0)
                         return r;

@@ -44,7 +44,7 @@ class TimeAtRisk(LabCase):
         self.assert_voters(3)
         job = self.newest_job()["job"]
         self.assertEqual([e["MESSAGE"] for e in self.journal(job) if "etcd adds no member" in e["MESSAGE"]], [],
-                         "the second node was added at the first try")
+                         "the second node was added without a wait")
 
         periods = json.loads(self.dhetcd("--json=short", "report", job).stdout)["tolerance"]
         self.assertEqual([(p["voters"], p["tolerance"]) for p in periods],
