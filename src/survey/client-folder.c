@@ -71,16 +71,10 @@ static int read_roots_file(const char *path, char **ret) {
 }
 
 /* *ret stays NULL if the folder has no such file. */
-static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, char **reterr) {
-        _cleanup_free_ char *path = NULL;
+static int read_present(const char *dir, const char *name, char **ret, char **reterr) {
+        _cleanup_free_ char *path = format("%s/%s", dir, name);
         int r;
 
-        if (json_get_string(future, name)) {
-                *ret = strdup(json_get_string(future, name));
-                return *ret ? 0 : -ENOMEM;
-        }
-
-        path = format("%s/%s", dir, name);
         if (!path)
                 return -ENOMEM;
         if (path_exists(path) == 0)
@@ -95,6 +89,23 @@ static int read_optional(const char *dir, const char *name, const json_t *future
         if (r < 0)
                 return fail(reterr, r, "the folder's owner cannot read the file %s: %s", name, strerror(-r));
         return 0;
+}
+
+/* A file keeps its owner and mode when it gets its future content, so the folder's owner must be able to read it now. */
+static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, char **reterr) {
+        const char *content = json_get_string(future, name);
+        _cleanup_free_ char *present = NULL;
+        int r;
+
+        if (!content)
+                return read_present(dir, name, ret, reterr);
+
+        r = geteuid() == 0 ? 0 : read_present(dir, name, &present, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = strdup(content);
+        return *ret ? 0 : -ENOMEM;
 }
 
 static int read_line(const char *dir, const char *name, char **ret, char **reterr) {
