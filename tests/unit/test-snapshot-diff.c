@@ -26,8 +26,34 @@ static void test_diff(void **state) {
         assert_int_equal(snapshot_diff(in_store("job-1.first"), in_store("job-1.none"), shown, &list, &why), -ENOENT);
 }
 
+/* Neighbours that share only their old or only their new content get a diff of their own. */
+static void test_alike(void **state) {
+        static const char *const shown[] = { "1", "2", "3", "4", NULL };
+        _cleanup_json_ json_t *list = NULL, *expected = NULL;
+        char digest[DIGEST_HEX_SIZE];
+
+        put("tree/1", "a\n", 0600, 7);
+        put("tree/2", "a\n", 0600, 7);
+        put("tree/3", "a\n", 0600, 7);
+        put("tree/4", "d\n", 0600, 7);
+        take("job-1.first", digest);
+        put("tree/1", "b\n", 0600, 7);
+        put("tree/2", "b\n", 0600, 7);
+        put("tree/3", "c\n", 0600, 7);
+        put("tree/4", "c\n", 0600, 7);
+        take("job-1.last", digest);
+
+        assert_int_equal(snapshot_diff(in_store("job-1.first"), in_store("job-1.last"), shown, &list, NULL), 0);
+        expected = json_pack("[{ss s[ss] ss} {ss s[s] ss} {ss s[s] ss}]", "what", "content", "paths", at("tree/1"),
+                             at("tree/2"), "diff", "@@ -1 +1 @@\n-a\n+b\n", "what", "content", "paths", at("tree/3"),
+                             "diff", "@@ -1 +1 @@\n-a\n+c\n", "what", "content", "paths", at("tree/4"), "diff",
+                             "@@ -1 +1 @@\n-d\n+c\n");
+        assert_non_null(expected);
+        assert_true(json_equal(list, expected));
+}
+
 int main(void) {
-        const struct CMUnitTest tests[] = { test(test_diff) };
+        const struct CMUnitTest tests[] = { test(test_diff), test(test_alike) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""What an addition does early, or keeps for later, to save time: its outcome is the same."""
+
+import json
+import unittest
+
+from support import ROLLED_BACK, At, LabCase, address, members, states
+
+UNIT_STARTED = "MESSAGE_ID=39f53479d3a045ac8e11786248231fbf"
+
+
+class OverlapCase(LabCase):
+    lab_options = {"hosts": 3, "members": 1, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "new"}}
+
+    def setUp(self):
+        self.before = states(self.lab), members(self.lab)
+
+    def roll_back(self):
+        self.assertEqual(self.dhetcd("rollback", "--yes", self.newest_job()["job"]).returncode, 0)
+        self.assert_unchanged(*self.before)
+
+
+class SurveyStays(OverlapCase):
+    seconds, independent = 40, True
+
+    def units(self, host):
+        """The job's survey units that were started on a host."""
+        lines = self.lab.exec(host, ["journalctl", "-o", "json", UNIT_STARTED]).stdout.splitlines()
+        ours = f"dhetcd-survey-{self.newest_job()['job']}-"
+        return [unit for unit in (json.loads(line).get("UNIT", "") for line in lines) if unit.startswith(ours)]
+
+    def test_for_verify_and_for_root_alone(self):
+        def look():
+            socket = f"/run/{self.units('dh2')[-1].removesuffix('.service')}/socket"
+            self.lab.exec("dh2", ["test", "-S", socket])
+            self.assertIn("Permission denied", self.as_user("etcd", "stat", socket, host="dh2").stderr)
+
+        fault = At(self, "run.promote.before-intent", look)
+        self.add(address(2))
+        fault.done()
+        self.assertEqual([len(self.units(host)) for host in ("dh1", "dh2")], [1, 1])
+        self.assert_nothing_left()
+        self.roll_back()
+
+    def test_is_replaced_if_it_is_gone(self):
+        fault = At(self, "run.promote.before-intent", lambda: self.lab.exec("dh2", ["pkill", "-x", "dhetcd-survey"]))
+        self.add(address(2))
+        fault.done()
+        self.assertEqual([len(self.units(host)) for host in ("dh1", "dh2")], [1, 2])
+        self.roll_back()
+
+    def test_sees_what_changed_since_and_ends_with_the_undo(self):
+        """The gate tries the future content of these two files, but their present mode."""
+        def close():
+            for name in ("root/cacert", "schema/endpoints"):
+                self.lab.exec("dh2", ["chmod", "0", f"/etc/sysconfig/deephaven/etcd/client/{name}"])
+
+        fault = At(self, "run.add-learner-2.before-intent", close)
+        output = self.add(address(2), address(3), expect=ROLLED_BACK)
+        fault.done()
+        self.assertIn("promote-2: failed", output)
+        self.assertIn("cannot read the file cacert", output)
+        self.assertIn("cannot read the file endpoints", output)
+        self.assert_unchanged(*self.before)
+
+    def test_ends_by_itself(self):
+        def wait():
+            active = ["systemctl", "is-active", "--quiet", self.units("dh2")[-1]]
+            self.lab.exec("dh2", active)
+            self.wait("the survey has ended", lambda: self.lab.exec("dh2", active, check=False).returncode != 0, 25)
+
+        fault = At(self, "run.promote.before-intent", wait)
+        self.add(address(2))
+        fault.done()
+        self.roll_back()
+
+
+class UnpackBesideRestart(OverlapCase):
+    seconds = 30
+
+    def test_data_that_was_moved_aside_comes_back(self):
+        """The job fails before the step "unpack", whose work is done already."""
+        cluster = self.lab.exec("dh1", ["readlink", "/etc/etcd/dh/latest"]).stdout.strip().rstrip("/").split("/")[-1]
+        foreign = f"/var/lib/etcd/dh/{cluster}/member/foreign"
+        self.lab.exec("dh2", ["mkdir", "-p", foreign])
+        slow = "/run/systemd/system/dh-etcd.service.d/slow.conf"
+        self.lab.write("dh1", slow, "[Service]\nExecStopPost=/bin/sleep 8\n")
+        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
+        self.setUp()
+
+        def kill_worker():
+            self.assertFalse(self.lab.host("dh2").path(foreign).exists())
+            self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"])
+
+        fault = At(self, "run.trust-new-ca.applied", kill_worker)
+        self.add(address(2), expect=ROLLED_BACK, options=["--move-data-aside"])
+        fault.done()
+        self.assertTrue(self.lab.host("dh2").path(foreign).exists())
+        self.assert_unchanged(*self.before)
+
+
+class ConfigureProves(LabCase):
+    seconds = 10
+    lab_options = {"hosts": 1, "members": 1}
+
+    def call(self, method, **request):
+        return self.lab.exec("dh1", ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", method, "s",
+                                     json.dumps({"job": "0123abcd", **request})], check=False)
+
+    def test_values_that_were_not_written(self):
+        """A step writes its files once, so a second call with other values changes nothing."""
+        self.assertEqual(self.call("Lock", coordinator=address(1)).stderr, "")
+        for _ in range(2):
+            self.assertEqual(self.call("Configure", step="finish", values={"max-txn-ops": "200"}).stderr, "")
+        self.assertIn("lacks the values", self.call("Configure", step="finish", values={"max-txn-ops": "300"}).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
