@@ -74,7 +74,7 @@ int edit_config_prove(const json_t *values, char **reterr) {
                 return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
         if (r > 0)
                 return fail(reterr, -EUCLEAN,
-                            "%s lacks the values that the job has just written. Stop the process that rewrites it",
+                            "%s lacks the values that the job has written. Stop the process that rewrites it",
                             DH_ETCD_CONFIG);
         return 0;
 }

@@ -91,7 +91,7 @@ static int read_present(const char *dir, const char *name, char **ret, char **re
         return 0;
 }
 
-/* A file keeps its owner and mode when it gets its future content, so the folder's owner must be able to read it now. */
+/* A file keeps its owner and mode when it gets its future content, so it must be readable now. */
 static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, char **reterr) {
         const char *content = json_get_string(future, name);
         _cleanup_free_ char *present = NULL;

@@ -11,6 +11,9 @@
 
 #include "bus/survey.h"
 
+/* systemd's timeout is for the first survey only. Where a later one hangs, as on a dead mount, SIGALRM ends it. */
+#define GRACE_SECONDS 5U
+
 static int listener = -EBADF, reading = -EBADF, writing = -EBADF;
 
 static void close_in_child(void) {
@@ -61,6 +64,7 @@ static int serve_one(StayFunction answer) {
         static const struct timeval timeout = { .tv_sec = SURVEY_TRY_USEC / USEC_PER_SEC };
         _cleanup_(fclosep) FILE *in = NULL, *out = NULL;
         _cleanup_close_ int connection = -EBADF;
+        int r;
 
         if (poll(&(struct pollfd){ .fd = listener, .events = POLLIN }, 1, SURVEY_STAY_USEC / USEC_PER_MSEC) <= 0)
                 return 0;
@@ -78,7 +82,10 @@ static int serve_one(StayFunction answer) {
         close(TAKE_FD(connection));
         reading = fileno(in);
         writing = fileno(out);
-        return answer(in, out);
+        (void) alarm(SURVEY_USEC / USEC_PER_SEC + GRACE_SECONDS);
+        r = answer(in, out);
+        (void) alarm(0);
+        return r;
 }
 
 /* A part that is late ends with the unit, so the process does not stay then. */

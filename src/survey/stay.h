@@ -9,7 +9,7 @@
 
 #include "basic/cleanup.h"
 
-/* Answers one request. Returns 1 if the process is to stay for another, else 0. */
+/* Answers one request. Returns 1 if the process is to stay for another, else 0 or an error. */
 typedef int (*StayFunction)(FILE *in, FILE *out);
 
 /* Opens the socket. No child that is forked later inherits it, or a connection. */

@@ -43,7 +43,7 @@ static int change_files(const Call *c, char **reterr) {
         if (edited < 0)
                 return edited;
 
-        /* A file that somebody else keeps changing keeps their content. */
+        /* stage_run() leaves a file alone that another process keeps changing. */
         r = edit_config_prove(q->values, reterr);
         if (r < 0)
                 return r;

@@ -52,14 +52,14 @@ int survey_again(const char *job, const char *request, uint64_t timeout, char *r
         if (fd < 0)
                 return 0;
         if (send(fd, request, strlen(request), MSG_NOSIGNAL) != (ssize_t) strlen(request) || shutdown(fd, SHUT_WR) < 0)
-                return 0;
+                return -ECONNRESET;
 
         n = recv(fd, ret, size - 1, MSG_WAITALL);
         if (n < 0 && errno == EAGAIN)
                 return fail(reterr, -ETIMEDOUT, "dhetcd-survey gave no answer within %u s",
                             (unsigned) (timeout / USEC_PER_SEC));
         if (n <= 0)
-                return 0;
+                return -ECONNRESET;
 
         ret[n] = '\0';
         return 1;

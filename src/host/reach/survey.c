@@ -100,10 +100,11 @@ static int run_survey(const Call *c, const Stage *kept, const char *input, char 
                 command.roots = kept->roots;
         } else if (c->job) {
                 r = survey_again(c->job, input, UNIT_TIMEOUT, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
-                if (r != 0)
+                if (r != 0 && r != -ECONNRESET)
                         return r;
 
-                command.stays = c->request.survey.stay;
+                /* An undo may just have stopped that process, and would miss another one. */
+                command.stays = c->request.survey.stay && r == 0;
                 command.name = name = format("survey-%s", c->job);
                 if (!name)
                         return -ENOMEM;

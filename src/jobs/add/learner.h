@@ -8,5 +8,5 @@
  * 0 not yet (*reterr says why); negative: it cannot become so, or canceled. */
 int learner_in_sync(Work *w, char **reterr) _must_check_;
 
-/* The same, and its unit has not been restarted since the job last asked its host. */
+/* Like learner_in_sync(), but 0 also if the unit has been restarted since the job last asked the host. */
 int learner_is_steady(Work *w, char **reterr) _must_check_;

@@ -251,7 +251,7 @@ static int restart_if_refused(Work *w, char **reterr) {
         return 0;
 }
 
-/* It comes before the restarts, which would be in vain otherwise. */
+/* The proof comes before the restarts, which would be in vain otherwise. */
 static int prove_trust(Work *w, char **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         int r;
@@ -264,7 +264,9 @@ static int prove_trust(Work *w, char **reterr) {
         if (r < 0)
                 return r;
         if (lacks_any(&lacking))
-                return fail(reterr, -EUCLEAN, "a member's files lack the new CA although it was added to them");
+                return fail(reterr, -EUCLEAN,
+                            "a member's trusted-ca-file lacks the new CA that the job has added. Stop the process that "
+                            "rewrites that file; \"journalctl -t dhetcd-host\" on each member names it");
         return 0;
 }
 

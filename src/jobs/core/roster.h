@@ -85,7 +85,8 @@ static inline bool host_is_lost(const Host *h) {
 static inline void host_set_lost(Host *h, bool lost) {
         h->reach = lost ? REACH_LOST : REACH_ANSWERS;
 }
-/* Records whether one of the job's nodes has a vote. It writes only a change: other threads read the role while the members restart. */
+/* Records whether one of the job's nodes has a vote. It writes only a change: other threads read the role
+ * while the members restart. */
 static inline void host_set_promoted(Host *h, bool promoted) {
         HostRole role = promoted ? ROLE_JOINED : ROLE_JOINING;
 

@@ -67,7 +67,7 @@ typedef enum SurveyFlags {
         SURVEY_KNOWN_LOGINS =
                 1 << 4,       /* a folder that has logged in before does so again only if its files have changed */
         SURVEY_STAY = 1 << 7, /* another survey follows, for which the hosts keep their processes */
-        SURVEY_LAST = 1 << 8, /* it is the last of those */
+        SURVEY_LAST = 1 << 8, /* the job's last survey, which uses them */
         /* With SURVEY_NEW_NODES: */
         SURVEY_LINK_SPEED = 1 << 5,   /* the leader's host measures how fast it sends to each of them */
         SURVEY_CLIENT_PORTS = 1 << 6, /* every host tries their client port */

@@ -49,6 +49,20 @@ class SurveyStays(OverlapCase):
         self.assertEqual([len(self.units(host)) for host in ("dh1", "dh2")], [1, 2])
         self.roll_back()
 
+    def test_is_replaced_if_it_hangs(self):
+        """The name service hangs once, on a FIFO that has the place of /etc/passwd in the survey's sandbox alone."""
+        def block():
+            pid = self.lab.exec("dh2", ["pgrep", "-x", "dhetcd-survey"]).stdout.strip()
+            self.lab.exec("dh2", ["mkfifo", "/run/hang"])
+            self.lab.exec("dh2", ["nsenter", "-t", pid, "-m", "mount", "--bind", "/run/hang", "/etc/passwd"])
+
+        fault = At(self, "run.promote.before-intent", block)
+        self.add(address(2))
+        fault.done()
+        self.assertEqual([len(self.units(host)) for host in ("dh1", "dh2")], [1, 2])
+        self.assert_nothing_left()
+        self.roll_back()
+
     def test_sees_what_changed_since_and_ends_with_the_undo(self):
         """The gate tries the future content of these two files, but their present mode."""
         def close():
