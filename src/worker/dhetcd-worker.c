@@ -15,6 +15,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
+#include "bus/host-state.h"
 #include "election.h"
 #include "prove.h"
 #include "terminal.h"
@@ -83,6 +84,14 @@ static void inhibit_shutdown(void) {
                                           "org.freedesktop.login1.Manager", "Inhibit", NULL, &answer, "ssss",
                                           "shutdown:sleep", "dhetcd",
                                           "The etcd cluster is being changed (see \"dhetcd watch\")", modes[i]);
+}
+
+/* Whether the unit's main process has left the job to the next boot. Its ExecStopPost= would hold up the shutdown with
+ * the same timeouts again. */
+static bool is_left_to_next_boot(void) {
+        const char *status = getenv("EXIT_STATUS");
+
+        return status && strtol(status, NULL, 10) == EXIT_STUCK && host_goes_down();
 }
 
 /* A descriptor that becomes, and stays, readable at SIGTERM or SIGINT. */
@@ -271,6 +280,9 @@ int main(int argc, char *argv[]) {
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;
         }
+
+        if (verb == RECOVER && is_left_to_next_boot())
+                return EXIT_STUCK;
 
         cancel_fd = open_cancel_fd();
         if (verb != WATCH)

@@ -150,6 +150,24 @@ class Recover(RecoverCase):
             "journalctl", "--no-pager", "-b-1", "-o", "cat", "-u", "dhetcd-add@*"]).stdout
         self.assertIn(f"This host is shutting down; job {job} continues after the next boot.", says)
 
+    def test_1_job_host_shuts_down_without_quorum(self):
+        """The rollback cannot succeed, and is tried once: not again by ExecStopPost=."""
+        self.lab.break_script(NEW, "enable_dh_etcd_systemd", "slow")
+        self.lab.exec("dh1", ["systemctl", "start", "--no-block", f"dhetcd-add@{address(3)}"])
+
+        def shut_down():
+            self.lab.exec("dh1", ["systemctl", "stop", "dh-etcd"])
+            self.lab.exec("dh1", ["systemctl", "start", "--no-block", "--job-mode=replace-irreversibly",
+                                  "poweroff.target"])
+
+        When(self.lab, "start", "intent", shut_down).done()
+        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 60)
+        self.lab.fix(NEW, "enable_dh_etcd_systemd")
+        self.lab.boot("dh1")
+        self.check_rolled_back()
+        says = self.lab.exec("dh1", ["journalctl", "--no-pager", "-b-1", "-o", "cat", "-t", "dhetcd-worker"]).stdout
+        self.assertEqual(says.count("ended: this host is shutting down"), 1, says)
+
     # A member loses its power while a script has written all that it writes: nothing of the member has changed.
     def test_2_member_off_while_a_script_writes(self):
         self.lab.break_script("dh1", "config_generator", "half-hang")
