@@ -11,8 +11,8 @@
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
 #include "jobs/view/view.h"
-#include "unpack-beside.h"
-#include "unpack-package.h"
+#include "unpack/unpack-beside.h"
+#include "unpack/unpack-package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 

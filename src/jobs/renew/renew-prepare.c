@@ -10,7 +10,7 @@
 #include "deephaven/package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
-#include "jobs/add/unpack-package.h"
+#include "jobs/add/unpack/unpack-package.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/nodes.h"
 #include "jobs/steps/steps.h"

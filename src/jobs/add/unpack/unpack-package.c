@@ -15,7 +15,7 @@
 #include "jobs/core/hosts.h"
 #include "jobs/steps/nodes.h"
 #include "jobs/steps/steps.h"
-#include "shared-settings.h"
+#include "jobs/add/shared-settings.h"
 #include "deephaven/package.h"
 
 #define UNPACKED_EARLY "unpacked-early" /* a note in the log */
