@@ -15,7 +15,8 @@
 #define DEPTH_MAX 16U
 #define NAME_LENGTH_MAX 255U
 #define PATH_LENGTH_MAX 1024U
-#define SHOWN_MAX 100 /* bytes of a name in a message */
+#define SECONDS_MAX (INT64_C(1) << 40) /* some 35000 years; tar formats do not agree on times beyond */
+#define SHOWN_MAX 100                  /* bytes of a name in a message */
 
 #define refuse(reterr, name, why) fail(reterr, -EBADMSG, "entry '%.*s' %s", SHOWN_MAX, name, why)
 
@@ -138,6 +139,16 @@ bool package_entry_is_beside_top(struct archive_entry *metadata) {
         return raw && is_plain_ascii(raw) && canonical_path(raw, &path, NULL) >= 0 && *path && !is_below_top(path);
 }
 
+static bool has_plausible_times(struct archive_entry *metadata) {
+        const int64_t times[] = { archive_entry_mtime(metadata), archive_entry_atime(metadata),
+                                  archive_entry_ctime(metadata), archive_entry_birthtime(metadata) };
+
+        for (size_t i = 0; i < ELEMENTSOF(times); i++)
+                if (times[i] < -SECONDS_MAX || times[i] > SECONDS_MAX)
+                        return false;
+        return true;
+}
+
 int package_check_entry(struct archive_entry *metadata, char **ret_path, char **reterr) {
         const char *raw = archive_entry_pathname(metadata);
         _cleanup_free_ char *path = NULL;
@@ -154,6 +165,8 @@ int package_check_entry(struct archive_entry *metadata, char **ret_path, char **
                 return refuse(reterr, raw, "is not inside " PACKAGE_TOP "/");
         if (streq(path, PACKAGE_TOP) && archive_entry_filetype(metadata) != AE_IFDIR)
                 return refuse(reterr, raw, "must be a directory");
+        if (!has_plausible_times(metadata))
+                return refuse(reterr, raw, "has a damaged time stamp");
         r = check_type(metadata, path, reterr);
         if (r < 0)
                 return r;
