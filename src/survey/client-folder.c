@@ -111,7 +111,7 @@ static int read_optional(const char *dir, const char *name, const json_t *future
 static int read_line(const char *dir, const char *name, char **ret, char **reterr) {
         int r;
 
-        r = read_optional(dir, name, NULL, ret, reterr);
+        r = read_present(dir, name, ret, reterr);
         if (r < 0)
                 return r;
 
@@ -133,7 +133,7 @@ static int read_pem(const char *dir, const char *name, const json_t *future, Pem
                 return r;
 
         if (!ret->text) {
-                r = read_optional(dir, other, NULL, &ret->text, reterr);
+                r = read_present(dir, other, &ret->text, reterr);
                 if (r < 0)
                         return r;
         }
@@ -173,7 +173,7 @@ static int read_authority(const char *dir, ClientFolder *folder, char **reterr) 
         uint16_t port;
         int r;
 
-        r = read_optional(dir, "authority", NULL, &text, reterr);
+        r = read_present(dir, "authority", &text, reterr);
         if (r < 0)
                 return r;
         if (!text)

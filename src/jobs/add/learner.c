@@ -50,8 +50,8 @@ static int receives_entries(Work *w, char **reterr) {
 int learner_in_sync(Work *w, char **reterr) {
         int r;
 
-        r = cluster_caught_up(w, work_node(w), w->config->sync_margin, NULL, NULL,
-                              reterr); /* and is that member still */
+        /* This also checks the member ID that answers. */
+        r = cluster_caught_up(w, work_node(w), w->config->sync_margin, NULL, NULL, reterr);
         if (r <= 0)
                 return r;
 

@@ -4,7 +4,6 @@
  * host know the members' endpoints and certificates; CAs that dhetcd added and no member needs are dropped. All of it
  * is for later starts and for clients: a running etcd reads none of it. Every other byte stays. */
 
-#include "basic/error.h"
 #include "finish.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
