@@ -22,6 +22,7 @@
 #define ASK_USEC USEC_PER_SEC                /* the daemon is asked, should a signal be lost, or it be unreachable */
 #define SILENCE_USEC (30 * USEC_PER_SEC)     /* then it is said that it does not answer */
 #define LAST_LINE_USEC (500 * USEC_PER_MSEC) /* the journal may be a little behind the bus */
+#define LAST_TICK_USEC (10 * USEC_PER_MSEC)  /* while that line is awaited */
 
 typedef struct Follow {
         const char *job;
@@ -278,7 +279,7 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
                 poll_job(f);
         if (f->live)
                 draw(f);
-        (void) sd_event_source_set_time(source, now_boot() + TICK_USEC);
+        (void) sd_event_source_set_time(source, now_boot() + (f->end ? LAST_TICK_USEC : TICK_USEC));
         return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
@@ -395,7 +396,7 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
             journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
                 fprintf(stderr, "dhetcd: The journal cannot be read; only the job's state is shown.\n");
         f.live = f.journal && wants_live() ? live_new(job) : NULL;
-        r = sd_event_add_time(f.event, &f.tick, CLOCK_BOOTTIME, 0, TICK_USEC / 10, on_tick, &f);
+        r = sd_event_add_time(f.event, &f.tick, CLOCK_BOOTTIME, 0, USEC_PER_MSEC, on_tick, &f);
         if (r >= 0)
                 r = sd_event_loop(f.event);
         if (f.live && f.end && !f.signal) /* else what was said last stays the last */
