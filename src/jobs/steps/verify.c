@@ -23,11 +23,7 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_query_metrics(w, v);
-        if (r < 0)
-                return r;
-
-        r = view_gather_hosts(w, DETAIL_FACTS, v);
+        r = view_gather_facts_and_metrics(w, v);
         if (r < 0)
                 return r;
 
