@@ -23,7 +23,8 @@ each call, in a sandboxed transient unit:
 
 *dhetcd-host-*_JOB_*-*_STEP_*-*_METHOD_*.service*
 	One call. It continues if the connection is lost or *dhetcdd* is restarted. A repeated call waits for the unit, or gets its
-	stored answer.
+	stored answer. A job may have the unit started early: it then changes nothing until its call comes, and ends if none has
+	come within 15 seconds.
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
 	One of the vendor's scripts, started by a call. *dhetcd-steps*(7) says what the scripts can write, and how files are

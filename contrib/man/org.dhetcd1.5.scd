@@ -169,7 +169,7 @@ others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which
 host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives this
 member's shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
 *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *ManageUnit* and *Undo* do
-the steps of the job that has locked this host. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
+the steps of the job that has locked this host. *Standby* starts the unit of such a call before the call. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 
 Root may also call one of them by hand:
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* dhetcd-host METHOD, started by dhetcdd, and dhetcd-host METHOD JOB STEP, its transient unit; see method.h. */
+/* dhetcd-host METHOD, started by dhetcdd, and dhetcd-host METHOD JOB STEP, its transient unit; see method.h. With a
+ * fingerprint as a further argument, the unit first stands by; see standby.h. */
 
 #include "method.h"
 
@@ -16,6 +17,7 @@
 #include "host/reach/try-connect.h"
 #include "request.h"
 #include "host/scripts/script.h"
+#include "standby.h"
 
 typedef struct Method {
         const char *name;
@@ -32,6 +34,12 @@ static const Method *find_process_method(const char *name) {
                 if (streq(methods[i].name, name))
                         return methods + i;
         return NULL;
+}
+
+unsigned method_flags(const char *name) {
+        const Method *method = find_process_method(name);
+
+        return method ? method->flags : 0;
 }
 
 static void call_done(Call *c) {
@@ -90,7 +98,7 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
 }
 
 int main(int argc, char *argv[]) {
-        bool is_unit = argc == 4;
+        bool is_unit = argc == 4 || argc == 5;
         _cleanup_(method_files_done) MethodFiles files = {};
         _cleanup_json_ json_t *answer = NULL, *result = NULL;
         _cleanup_(call_done) Call c = {};
@@ -104,7 +112,7 @@ int main(int argc, char *argv[]) {
         if (argc == 5 && streq(argv[1], "defrag"))
                 return defrag_copy_main(argv[2], argv[3], argv[4]);
         if (argc != 2 && !is_unit) {
-                fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\n"
+                fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP [FINGERPRINT]]\n"
                                 "       dhetcd-host exec DEVICE SCRIPT [ARGUMENT]...\n"
                                 "       dhetcd-host connect [https://ADDRESS:PORT]...\n"
                                 "       dhetcd-host defrag check|run DATA-DIR PROGRAM\n"
@@ -113,6 +121,8 @@ int main(int argc, char *argv[]) {
         }
         c.method = argv[1];
         r = is_unit ? method_files(argv[2], argv[3], c.method, &files) : 0;
+        if (r >= 0 && argc == 5 && !standby_wait(files.standby, argv[4]))
+                return EXIT_SUCCESS;
         if (r >= 0)
                 r = is_unit ? json_file_read(files.request, &c.json, &why)
                             : method_read_fd(STDIN_FILENO, &c.json, &why);

@@ -6,8 +6,8 @@ host_request = declare_dependency(
     include_directories : src_inc,
     dependencies : [basic, bus]))
 executable('dhetcd-host',
-  'command.c', 'dhetcd-host.c', 'edit-config.c', 'method.c', 'places.c', 'run-unit.c', 'stage.c', 'stop.c',
-  'unit-files.c',
+  'command.c', 'dhetcd-host.c', 'edit-config.c', 'method.c', 'places.c', 'run-unit.c', 'stage.c', 'standby.c',
+  'stop.c', 'unit-files.c', 'writable.c',
   'clients/client-edit.c', 'clients/client-folder.c', 'clients/client-future.c', 'clients/client-keep.c',
   'clients/member-trust.c',
   'maintain/defrag-copy.c', 'maintain/defrag.c', 'maintain/key-pair.c', 'maintain/renew-prepare.c',

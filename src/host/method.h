@@ -38,6 +38,8 @@ typedef struct Call {
 HOST_PROCESS_METHODS(DECLARE)
 #undef DECLARE
 
+unsigned method_flags(const char *name); /* 0 also if there is no such method */
+
 /* Runs the call as a transient unit and returns its answer. */
 int call_run_unit(const Call *c, json_t **ret, char **reterr) _must_check_;
 

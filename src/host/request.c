@@ -16,13 +16,15 @@ int method_files(const char *job, const char *step, const char *method, MethodFi
         *ret = (MethodFiles){
                 .request = format("%s/%s/" CALLS_FOLDER "/%s.%s.request", DHETCD_HOST_DIR, job, step, method),
                 .result = format("%s/%s/" CALLS_FOLDER "/%s.%s.result", DHETCD_HOST_DIR, job, step, method),
+                .standby = format("%s/%s/" CALLS_FOLDER "/%s.%s.standby", DHETCD_HOST_DIR, job, step, method),
         };
-        return ret->request && ret->result ? 0 : -ENOMEM;
+        return ret->request && ret->result && ret->standby ? 0 : -ENOMEM;
 }
 
 void method_files_done(MethodFiles *f) {
         free(f->request);
         free(f->result);
+        free(f->standby);
 }
 
 int method_answer(const json_t *result, json_t **ret, char **reterr) {

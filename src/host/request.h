@@ -21,6 +21,7 @@
 
 typedef struct MethodFiles {
         char *request, *result;
+        char *standby; /* a socket, while the unit waits for its call */
 } MethodFiles;
 
 int method_files(const char *job, const char *step, const char *method, MethodFiles *ret) _must_check_;

@@ -1,177 +1,67 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* A call that changes this host, as a transient unit: its request and its result are files. Where one of that name runs
- * already, since whoever started it has died, it is waited for. */
+ * already, since whoever started it has died, it is waited for. Standby starts the unit before its call comes. */
 
 #include <time.h>
 
-#include "basic/config.h"
 #include "basic/error.h"
 #include "basic/files/fs.h"
 #include "basic/files/json-file.h"
-#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
 #include "bus/names.h"
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
-#include "disk/data-path.h"
-#include "disk/roots.h"
-#include "host/methods/take-snapshot.h"
 #include "method.h"
 #include "request.h"
-#include "txn/snapshot.h"
+#include "standby.h"
+#include "writable.h"
 
 #define GRACE (60 * USEC_PER_SEC) /* beside the time that its scripts and units may take */
-#define PAUSE_NSEC 100000000
-#define EXISTS_TRIES 50U
+#define PAUSE_NSEC 10000000
+#define EXISTS_TIMEOUT (5 * USEC_PER_SEC)
 
 static void pause_shortly(void) {
         (void) nanosleep(&(struct timespec){ .tv_nsec = PAUSE_NSEC }, NULL);
 }
 
-/* ---- what it may write ---- */
-
-static int add_writable(char ***list, const char *path, size_t n) {
-        _cleanup_free_ char *text = format("-%.*s", (int) n, path);
-
-        return !text ? -ENOMEM : strv_contains(*list, text) ? 0 : strv_append(list, text);
-}
-
-/* Where etcd's data is, which root may have put elsewhere. */
-static int add_data(char ***list, const Config *config) {
-        _cleanup_free_ char *vendors = NULL;
-        DataPlace own;
-        int r = strv_append(list, "-" DH_ETCD_DATA_ROOT);
-
-        if (r >= 0 && config && config->data_directory)
-                r = add_writable(list, config->data_directory, strlen(config->data_directory));
-        if (r >= 0 && untrusted_path_resolve(DH_ETCD_DATA_PARENT, &vendors, NULL) >= 0)
-                r = add_writable(list, vendors, strlen(vendors));
-        if (r >= 0 && data_place_find_own(&own, NULL) >= 0)
-                r = add_writable(list, own.parent, strlen(own.parent));
-        return r;
-}
-
-/* The directories of the configuration. */
-static int add_configuration(char ***list, char **reterr) {
-        _cleanup_strv_ char **roots = NULL;
-        int r = host_roots(&roots, reterr);
-
-        STRV_FOREACH (root, roots)
-                if (r >= 0)
-                        r = add_writable(list, *root,
-                                         dir_is_empty(*root) >= 0 ? strlen(*root)
-                                                                  : (size_t) (strrchr(*root, '/') - *root));
-        return r;
-}
-
-/* What they were in each snapshot of the job. */
-static int add_snapshots(char ***list, const Call *c, char **reterr) {
-        _cleanup_free_ char *folder = format("%s/" SNAPSHOTS_FOLDER, c->dir);
-        _cleanup_strv_ char **all = NULL;
-        int r = folder ? snapshot_list(folder, /* made= */ false, &all, reterr) : -ENOMEM;
-
-        STRV_FOREACH (snapshot, all) {
-                _cleanup_strv_ char **directories = NULL;
-
-                if (r >= 0)
-                        r = snapshot_directories(*snapshot, &directories, reterr);
-                STRV_FOREACH (path, directories)
-                        if (r >= 0)
-                                r = add_writable(list, *path, strlen(*path));
-        }
-        return r;
-}
-
-/* Adds where etcd's data was when the job began: config.yaml, which names it, may have been reverted or removed
- * since. */
-static int add_places(char ***list, const Call *c) {
-        _cleanup_json_ json_t *before = NULL;
-        _cleanup_free_ char *first = NULL;
-        json_t *place;
-        size_t i;
-        int r = 0;
-
-        if (first_snapshot(c, &first, NULL) < 0 || read_snapshot_note(first, &before, NULL) < 0)
-                return 0;
-        json_array_foreach (json_object_get(before, "places"), i, place) {
-                DataPlace p;
-
-                if (r >= 0 && data_place_find(json_get_string(place, "path") ?: "", &p, NULL) >= 0)
-                        r = add_writable(list, p.parent, strlen(p.parent));
-        }
-        return r;
-}
-
-/* An undo needs nothing but the job's snapshots: whatever somebody has made of the host since cannot keep it from its
- * beginning. */
-static int add_for_method(char ***list, const Call *c, char **reterr) {
-        int r;
-
-        if (c->flags & METHOD_DATA_ONLY)
-                return 0;
-
-        r = strv_append(list, "-/run/systemd/system"); /* for transfer-watch.c */
-        if (r < 0)
-                return r;
-        if (!(c->flags & METHOD_UNDOES))
-                return add_configuration(list, reterr);
-
-        r = add_snapshots(list, c, reterr);
-        if (r < 0)
-                return r;
-
-        return add_places(list, c);
-}
-
-static int find_writable(const Call *c, char ***ret, char **reterr) {
-        bool undoes = c->flags & METHOD_UNDOES;
-        _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_strv_ char **writable = NULL;
-        int r;
-
-        r = config_load(NULL, &config, NULL, undoes ? NULL : reterr);
-        if (r < 0 && !undoes)
-                return r;
-
-        r = strv_append(&writable, DHETCD_STATE_DIR);
-        if (r < 0)
-                return r;
-
-        r = add_data(&writable, config);
-        if (r < 0)
-                return r;
-
-        r = add_for_method(&writable, c, reterr);
-        if (r < 0)
-                return r;
-
-        *ret = TAKE_PTR(writable);
-        return 0;
-}
-
-static int method_unit_message(const Call *c, const char *unit, sd_bus_message **ret, char **reterr) {
+/* `fingerprint` makes it a unit that stands by; else NULL. */
+static int method_unit_message(const Call *c, const char *unit, char *const *writable, const char *fingerprint,
+                               sd_bus_message **ret) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
-        const char *const argv[] = { program, c->method, c->job, c->step, NULL };
+        const char *const argv[] = { program, c->method, c->job, c->step, fingerprint, NULL };
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
-        _cleanup_strv_ char **writable = NULL;
         UnitProperties p;
         int r;
 
         if (!title)
                 return -ENOMEM;
-        r = find_writable(c, &writable, reterr);
-        if (r >= 0)
-                r = unit_properties_open(c->bus, unit, title, &p);
+
+        r = unit_properties_open(c->bus, unit, title, &p);
         if (r < 0)
                 return r;
+
         unit_property(&p, "Type", "s", "oneshot");
         unit_property(&p, "AddRef", "b", 1);
         unit_property_command(&p, argv, NULL);
         unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c) + GRACE);
         unit_property_writable(&p, writable);
         return unit_properties_close(&p, ret);
+}
+
+/* Returns whether the call's unit stood by, and is now executing the stored request. */
+static bool wake_unit(const Call *c, const MethodFiles *files) {
+        _cleanup_strv_ char **writable = NULL;
+        char fingerprint[DIGEST_HEX_SIZE];
+
+        if (path_exists(files->standby) <= 0)
+                return false;
+        if (call_find_writable(c, &writable, NULL) < 0 ||
+            standby_fingerprint(writable, call_timeout(c), fingerprint) < 0)
+                return false;
+
+        return standby_wake(files->standby, fingerprint);
 }
 
 /* ---- the end ---- */
@@ -186,6 +76,27 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
         if (r < 0)
                 return r;
         return method_answer(result, ret, reterr);
+}
+
+/* For a unit that another process has started. `job` is systemd's, or 0 if that has ended. */
+static int wait_for_result(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
+                           char **reterr) {
+        _cleanup_free_ char *why = NULL;
+
+        if (job != 0)
+                (void) (unit_run_attach(c->bus, job, unit, call_timeout(c) + GRACE, &why) < 0);
+        return read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
+}
+
+static int wait_for_woken_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        int r;
+
+        r = unit_read_state(c->bus, unit, &state, reterr);
+        if (r < 0)
+                return r;
+
+        return wait_for_result(c, files, unit, state.job, ret, reterr);
 }
 
 /* ---- all of it ---- */
@@ -205,25 +116,37 @@ static bool is_same_request(const Call *c, const MethodFiles *files) {
         return json_equal(before, now);
 }
 
-/* PID 1 may not yet have unloaded an ended unit of the same name. */
-static int start_method_unit(const Call *c, const char *unit, char **ret_how, char **reterr) {
-        for (unsigned i = 0;; i++) {
+/* PID 1 may not yet have unloaded an ended unit of the same name, or one that is to stand by may not listen yet. */
+static int run_method_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+        uint64_t deadline = now_boot() + EXISTS_TIMEOUT;
+
+        for (;;) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
                 _cleanup_free_ char *result = NULL, *why = NULL;
-                int r = method_unit_message(c, unit, &m, reterr);
+                _cleanup_strv_ char **writable = NULL;
+                int r;
 
+                if (wake_unit(c, files))
+                        return wait_for_woken_unit(c, files, unit, ret, reterr);
+
+                r = call_find_writable(c, &writable, reterr);
                 if (r < 0)
                         return r;
+
+                r = method_unit_message(c, unit, writable, /* fingerprint= */ NULL, &m);
+                if (r < 0)
+                        return r;
+
                 r = unit_run(c->bus, m, unit, call_timeout(c) + GRACE, &result, &why);
-                if (r == -EEXIST && i < EXISTS_TRIES) {
+                if (r == -EEXIST && now_boot() < deadline) {
                         pause_shortly();
                         continue;
                 }
                 if (r < 0 && r != -ENXIO && !result)
                         return fail(reterr, r, "%s cannot be started: %s", unit, error_text(why, r));
+
                 unit_release(c->bus, unit);
-                *ret_how = TAKE_PTR(why);
-                return 0;
+                return read_result(files, unit, why ?: "its unit was stopped", ret, reterr);
         }
 }
 
@@ -248,10 +171,8 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
         if (r < 0)
                 return r;
         if (state.job != 0) {
-                _cleanup_free_ char *why = NULL;
-
-                (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, &why) < 0);
-                r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
+                (void) wake_unit(c, files); /* the earlier call may have died just before doing so */
+                r = wait_for_result(c, files, unit, state.job, ret, reterr);
                 return r < 0 ? r : 1;
         }
         if (!is_replayed(c))
@@ -268,7 +189,7 @@ static int make_folder(const Call *c, char **reterr) {
 }
 
 int call_run_unit(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method), *how = NULL;
+        _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
         _cleanup_(method_files_done) MethodFiles files = {};
         int r = unit ? method_files(c->job, c->step, c->method, &files) : -ENOMEM;
 
@@ -280,12 +201,69 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
         r = find_earlier(c, &files, unit, ret, reterr);
         if (r != 0)
                 return r < 0 ? r : 0;
+
         r = make_folder(c, reterr);
-        if (r >= 0) /* first of all: a call that dies before it has begun would be answered by an earlier one */
-                r = unlink_durable(files.result);
-        if (r >= 0)
-                r = json_file_write(files.request, c->json, reterr);
-        if (r >= 0)
-                r = start_method_unit(c, unit, &how, reterr);
-        return r < 0 ? r : read_result(&files, unit, how ?: "its unit was stopped", ret, reterr);
+        if (r < 0)
+                return r;
+
+        /* First of all: a call that dies before it has begun would be answered by an earlier one. */
+        r = unlink_durable(files.result);
+        if (r < 0)
+                return r;
+
+        r = json_file_write(files.request, c->json, reterr);
+        if (r < 0)
+                return r;
+
+        return run_method_unit(c, &files, unit, ret, reterr);
+}
+
+/* ---- Standby ---- */
+
+static int start_standby_unit(const Call *c, char **reterr) {
+        _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        _cleanup_strv_ char **writable = NULL;
+        char fingerprint[DIGEST_HEX_SIZE];
+        int r;
+
+        if (!unit)
+                return -ENOMEM;
+
+        r = call_find_writable(c, &writable, reterr);
+        if (r < 0)
+                return r;
+
+        r = standby_fingerprint(writable, call_timeout(c), fingerprint);
+        if (r < 0)
+                return r;
+
+        r = method_unit_message(c, unit, writable, fingerprint, &m);
+        if (r < 0)
+                return r;
+
+        return unit_call(c->bus, m, unit, GRACE, NULL, reterr);
+}
+
+int standby_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(method_files_done) MethodFiles files = {};
+        Call coming = *c;
+        int r;
+
+        coming.method = c->request.standby.method ?: "";
+        coming.flags = method_flags(coming.method);
+        if (!c->step || !(coming.flags & METHOD_CHANGES) || (coming.flags & METHOD_UNDOES))
+                return fail(reterr, -EINVAL, "Standby needs a step, and a method that changes the host");
+
+        r = method_files(c->job, c->step, coming.method, &files);
+        if (r < 0)
+                return r;
+        if (path_exists(files.request) != 0) /* the call has come already */
+                return 0;
+
+        r = make_folder(c, reterr);
+        if (r < 0)
+                return r;
+
+        return start_standby_unit(&coming, reterr);
 }

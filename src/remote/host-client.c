@@ -218,6 +218,14 @@ static int change(HostClient *h, const char *method, const char *job, const char
                                 reterr);
 }
 
+void host_standby(HostClient *h, const char *job, const char *step, const char *method, uint64_t timeout) {
+        json_t *arguments = standby_request_write(&(StandbyRequest){ .method = method });
+
+        host_client_set_ahead(h, true);
+        (void) change(h, HOST_METHOD(Standby), job, step, arguments, timeout, NULL, NULL);
+        host_client_set_ahead(h, false);
+}
+
 #define DEFINE(method, function)                                                                                       \
         int host_##function(HostClient *h, const char *job, const char *step, const method##Request *request,          \
                             uint64_t timeout, char **reterr) {                                                         \

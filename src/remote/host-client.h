@@ -136,6 +136,10 @@ int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const v
 /* CheckRestore() → program, bumps: the etcdutl or etcdctl that restores, and whether it can raise the revision. */
 int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
 
+/* Standby(job, step, method, timeout) announces one of the calls below. It is only sent: nothing depends on it, and a
+ * host with an earlier version does not know it. */
+void host_standby(HostClient *h, const char *job, const char *step, const char *method, uint64_t timeout);
+
 /* host_generate(), host_unpack(), host_configure(), …: the calls that change a host. The vendor's scripts run in
  * sandboxed units, dhetcd-exec-JOB-STEP-SCRIPT.service, each for no longer than `timeout`. */
 #define DECLARE(method, function)                                                                                      \

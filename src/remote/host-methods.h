@@ -40,6 +40,7 @@ typedef enum MethodFlags {
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(Settings, settings, 0)                                                                                       \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
+        X(Standby, standby, METHOD_LOCKED)                                                                             \
         X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                            \
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
         X(Configure, configure, METHOD_DOES)                                                                           \

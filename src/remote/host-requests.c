@@ -50,6 +50,7 @@ static const Field survey_fields[] = {
         STRING(Survey, etcd), STRING(Survey, etcd_user), BOOL(Survey, package), BOOL(Survey, cnf), BOOL(Survey, stay),
 };
 static const Field set_timer_fields[] = { STRING(SetTimer, node), OBJECT(SetTimer, schedule) };
+static const Field standby_fields[] = { STRING(Standby, method) };
 static const Field generate_fields[] = {
         INLINE(Generate, membership), ARRAY(Generate, servers), STRING(Generate, cluster_id),
 };

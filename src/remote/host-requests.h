@@ -69,6 +69,11 @@ typedef struct SetTimerRequest {
         const json_t *schedule; /* NULL removes the timer */
 } SetTimerRequest;
 
+/* Starts the unit of a call that is to come with the same job, step and timeout. It changes nothing until then. */
+typedef struct StandbyRequest {
+        const char *method;
+} StandbyRequest;
+
 /* Runs config_generator.sh on copies. The package gets the present passwords and trusts the members. It is kept as
  * host/JOB/package/dh_etcd_config.tgz, and nothing else is changed. */
 typedef struct GenerateRequest {
@@ -176,6 +181,7 @@ typedef struct ManageUnitRequest {
         X(TryConnect, try_connect)                                                                                     \
         X(Survey, survey)                                                                                              \
         X(SetTimer, set_timer)                                                                                         \
+        X(Standby, standby)                                                                                            \
         HOST_CHANGE_REQUESTS(X)
 
 /* The writers return NULL if memory runs out or a string is not UTF-8. The result shares no JSON with the request, so
