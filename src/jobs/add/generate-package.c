@@ -62,29 +62,42 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
         return has_every_config(package, reterr);
 }
 
-static int generate_package(Work *w, char **reterr) {
+/* A second call sends the same request, and so waits for the first. */
+static int call_generator(Work *w, char **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
-        _cleanup_json_ json_t *servers = json_from_strv(nodes), *membership = NULL;
+        _cleanup_json_ json_t *servers = json_from_strv(nodes);
         int r;
 
         if (!nodes || !servers)
                 return -ENOMEM;
 
-        r = on_hosts(w, is_member, describe_host, reterr);
-        if (r < 0)
-                return r;
-
-        r = nodes_membership(w, NODES_DURING_JOB, &membership);
+        r = w->generating ? 0 : nodes_membership(w, NODES_DURING_JOB, &w->generating);
         if (r < 0)
                 return r;
 
         const GenerateRequest request = {
                 .servers = servers,
                 .cluster_id = w->roster.cluster_id,
-                .membership = membership,
+                .membership = w->generating,
         };
         return host_generate(work_this_host(w)->client, w->job, step_generate.name, &request,
                              w->config->step_timeout_usec, reterr);
+}
+
+static void generate_begin_early(void *world) {
+        Work *w = world;
+        HostClient *own = work_this_host(w)->client;
+        char digest[DIGEST_HEX_SIZE];
+
+        host_standby(own, w->job, step_generate.name, HOST_METHOD(Generate), w->config->step_timeout_usec);
+        if (host_snapshot(own, w->job, step_generate.name, CALL_TIMEOUT, digest, NULL) < 0)
+                return;
+        if (on_hosts(w, is_member, describe_host, NULL) < 0)
+                return;
+
+        host_client_set_ahead(own, true);
+        (void) (call_generator(w, NULL) < 0);
+        host_client_set_ahead(own, false);
 }
 
 /* Warns where clients get a member's certificate in place of the CA that issued it. */
@@ -131,7 +144,11 @@ static int generate_apply(void *world, char **reterr) {
         if (!from || !to)
                 return -ENOMEM;
 
-        r = generate_package(w, reterr);
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = call_generator(w, reterr);
         if (r < 0)
                 return r;
 
@@ -165,4 +182,5 @@ const Step step_generate = {
         .undoes = "nothing was changed",
         .foresee = generate_foresee,
         .apply = generate_apply,
+        .begin_early = generate_begin_early,
 };

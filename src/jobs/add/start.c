@@ -4,18 +4,32 @@
 
 #include "start.h"
 
+#include <assert.h>
+
 #include "basic/error.h"
 #include "jobs/cluster/cluster.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
 
 /* etcd is ready only once it has its data. As long as that arrives, the time for the transfer counts. */
+static uint64_t start_timeout(const Config *config) {
+        return config->step_timeout_usec + config->sync_timeout_usec;
+}
+
+void start_stand_by(Work *w, Host *node) {
+        const Step *step = work_step(w, &step_start, node->joins);
+
+        assert(step);
+
+        host_standby(node->client, w->job, step->name, HOST_METHOD(Enable), start_timeout(w->config));
+}
+
 int start_node(Work *w, Host *node, char **reterr) {
         const Config *config = w->config;
 
         return host_enable(node->client, w->job, w->step->name,
                            &(EnableRequest){ .stall_timeout = (int64_t) config->step_timeout_usec },
-                           config->step_timeout_usec + config->sync_timeout_usec, reterr);
+                           start_timeout(config), reterr);
 }
 
 static int start_apply(void *world, char **reterr) {

@@ -95,20 +95,28 @@ static int read_package(const Work *w, PackageTls *ret, char **reterr) {
         return path ? package_tls_read_file(path, ret, reterr) : -ENOMEM;
 }
 
+static int add_for_member(const Work *w, Lacking *l, const PackageTls *package, const Host *member, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        int r;
+
+        r = member_tls_parse(member->facts.tls, &tls, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", member->address);
+
+        FOREACH_HOST (node, w, HOSTS_NEW) {
+                r = add_for_node(w, l, &tls, package, node, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
 static int find_lacking(Work *w, const PackageTls *package, Lacking *ret, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_(member_tls_done) MemberTls tls = {};
-                int r;
+                int r = add_for_member(w, ret, package, h, reterr);
 
-                r = member_tls_parse(h->facts.tls, &tls, reterr);
                 if (r < 0)
-                        return fail_prefix(reterr, r, "%s", h->address);
-
-                FOREACH_HOST (node, w, HOSTS_NEW) {
-                        r = add_for_node(w, ret, &tls, package, node, reterr);
-                        if (r < 0)
-                                return r;
-                }
+                        return r;
         }
         return 0;
 }
@@ -135,6 +143,15 @@ static bool package_shows_all(const Work *w, const PackageTls *package) {
         return true;
 }
 
+/* The members set up their units while the step's snapshots are taken. */
+static void announce_trust(Work *w) {
+        if (w->step != &step_trust_new_ca) /* "add-early" makes the same check */
+                return;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                host_standby(h->client, w->job, step_trust_new_ca.name, HOST_METHOD(Configure), CALL_TIMEOUT);
+}
+
 /* By the facts of "generate": no member has changed since. */
 static int trust_new_ca_check(void *world, char **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
@@ -151,7 +168,11 @@ static int trust_new_ca_check(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (lacks_any(&lacking) || lacking.unproven.n > 0)
+        if (lacks_any(&lacking)) {
+                announce_trust(world);
+                return 1;
+        }
+        if (lacking.unproven.n > 0)
                 return 1;
 
         return skip_step(reterr, "the members already trust the CA");
@@ -188,6 +209,7 @@ static int prepare_host(Work *w, Host *h, char **reterr) {
         if (r < 0 || !is_member(w, h))
                 return r;
 
+        host_standby(h->client, w->job, step_trust_new_ca.name, HOST_METHOD(ManageUnit), w->config->step_timeout_usec);
         return trust_on_host(w, h, reterr);
 }
 
@@ -253,20 +275,30 @@ static int restart_if_refused(Work *w, char **reterr) {
 
 /* The proof comes before the restarts, which would be in vain otherwise. */
 static int prove_trust(Work *w, char **reterr) {
-        _cleanup_(lacking_done) Lacking lacking = {};
+        _cleanup_(package_tls_done) PackageTls package = {};
         int r;
 
         r = on_hosts(w, is_member, describe_host, reterr);
         if (r < 0)
                 return r;
 
-        r = members_find_lacking(w, &lacking, reterr);
+        r = read_package(w, &package, reterr);
         if (r < 0)
                 return r;
-        if (lacks_any(&lacking))
-                return fail(reterr, -EUCLEAN,
-                            "a member's trusted-ca-file lacks the new CA that the job has added. Stop the process that "
-                            "rewrites that file; \"journalctl -t dhetcd-host\" on each member names it");
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_(lacking_done) Lacking lacking = {};
+
+                r = add_for_member(w, &lacking, &package, h, reterr);
+                if (r < 0)
+                        return r;
+                if (lacks_any(&lacking))
+                        return fail(reterr, -EUCLEAN,
+                                    "%s: the trusted-ca-file of %s lacks the new CA that the job has added. Stop the "
+                                    "process that rewrites that file, and start the job again",
+                                    h->address,
+                                    lacking.peers.n > 0 ? "peer-transport-security" : "client-transport-security");
+        }
         return 0;
 }
 

@@ -45,6 +45,7 @@ typedef struct Host {
         HostHold hold;
         bool diverged;                /* its member's data differs from that of the majority */
         bool spared;                  /* the job restarts members, but not this one */
+        bool unpacked;                /* unpack_beside() has done all of its work, and refreshed its facts */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */
         char *hostname;               /* as it said when the plan was made; or NULL */

@@ -160,6 +160,8 @@ static int backup_apply(void *world, char **reterr) {
         r = choose_folder(w, &s, reterr);
         if (r < 0)
                 return r;
+
+        work_begin_next_step(w);
         r = cluster_persist(w, save_data, &s, reterr);
         if (r < 0)
                 return r;

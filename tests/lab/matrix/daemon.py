@@ -43,6 +43,7 @@ WAYS = {
     "host.Snapshot": EARLY,
     "host.Unlock": Way(ends=("succeeded",)),
     "host.Settings": Way(roles=("job",)),
+    "host.Standby": Way(shape="new"),
     "host.Generate": Way(roles=("job",)),
     "host.Unpack": Way(roles=("new",)),
     "host.Enable": Way(roles=("new",)),

@@ -6,7 +6,9 @@ import unittest
 
 from support import ROLLED_BACK, At, LabCase, address, members, states
 
+UNIT_STARTING = "MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5"
 UNIT_STARTED = "MESSAGE_ID=39f53479d3a045ac8e11786248231fbf"
+UNIT_FAILED = "MESSAGE_ID=d9b373ed55a64feb8242e02dbe79a49c"
 
 
 class OverlapCase(LabCase):
@@ -14,6 +16,14 @@ class OverlapCase(LabCase):
 
     def setUp(self):
         self.before = states(self.lab), members(self.lab)
+
+    def unit(self, name):
+        """The newest job's unit for "KIND-STEP-METHOD"."""
+        kind, rest = name.split("-", 1)
+        return f"dhetcd-{kind}-{self.newest_job()['job']}-{rest}.service"
+
+    def count(self, event, host, name):
+        return len(self.lab.exec(host, ["journalctl", "-o", "json", event, f"UNIT={self.unit(name)}"]).stdout.splitlines())
 
     def roll_back(self):
         self.assertEqual(self.dhetcd("rollback", "--yes", self.newest_job()["job"]).returncode, 0)
@@ -89,6 +99,86 @@ class SurveyStays(OverlapCase):
         self.roll_back()
 
 
+class UnitsStandBy(OverlapCase):
+    seconds, independent = 90, True
+    WAITING = (("dh3", "host-start-2-Enable"), ("dh1", "host-finish-Configure"), ("dh2", "host-finish-Configure"),
+               ("dh3", "host-finish-Configure"))
+
+    def state(self, host, name):
+        return self.lab.exec(host, ["systemctl", "is-active", self.unit(name)], check=False).stdout.strip()
+
+    def add_two(self, between, **options):
+        fault = At(self, "run.add-learner-2.before-intent", between)
+        self.add(address(2), address(3), **options)
+        fault.done()
+
+    def starts(self):
+        return [self.count(UNIT_STARTING, *each) for each in self.WAITING]
+
+    def test_and_change_nothing_before_their_calls(self):
+        def look():
+            self.assertEqual({self.state(*each) for each in self.WAITING}, {"activating"})
+            self.assertFalse(self.lab.host("dh3").path("/etc/systemd/system/dh-etcd.service").exists())
+            self.assertNotIn(address(3), self.lab.read("dh1", "/etc/etcd/dh/latest/config.yaml"))
+            socket = f"/var/lib/dhetcd/host/{self.newest_job()['job']}/calls/finish.Configure.standby"
+            self.lab.exec("dh2", ["test", "-S", socket])
+            self.assertIn("Permission denied", self.as_user("etcd", "stat", socket, host="dh2").stderr)
+
+        self.add_two(look)
+        self.assertEqual(self.starts(), [1, 1, 1, 1])
+        self.assert_nothing_left()
+        self.roll_back()
+
+    def test_are_replaced_if_killed_or_set_up_for_another_folder(self):
+        def disturb():
+            self.lab.exec("dh3", ["systemctl", "kill", "-s", "KILL", self.unit("host-start-2-Enable")])
+            self.lab.exec("dh2", ["sh", "-ec", "cd /etc/sysconfig/deephaven; cp -a etcd new; mv etcd /root/old; mv new etcd"])
+
+        self.add_two(disturb)
+        self.assertEqual(self.starts(), [2, 1, 2, 1])
+        self.assert_nothing_left()
+        self.roll_back()
+
+    def test_end_by_themselves(self):
+        self.add_two(lambda: self.wait("they have ended", lambda: {self.state(*each) for each in self.WAITING} == {"inactive"}, 25))
+        self.assertEqual(self.starts(), [2, 2, 2, 2])
+        self.roll_back()
+
+    def test_end_with_the_undo_and_have_not_failed(self):
+        self.add_two(lambda: self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"]), expect=ROLLED_BACK)
+        self.assertEqual(self.starts(), [1, 1, 1, 1])
+        self.assertEqual([self.count(UNIT_FAILED, *each) for each in self.WAITING], [0, 0, 0, 0])
+        self.assert_unchanged(*self.before)
+
+
+class GenerateBesideBackup(OverlapCase):
+    seconds, independent = 30, True
+
+    def test_runs_once(self):
+        def wait():
+            self.wait("the generator has ended", lambda: self.count(UNIT_STARTED, "dh1", "host-generate-Generate") == 1, 60)
+
+        fault = At(self, "run.backup.applied", wait)
+        self.add(address(2))
+        fault.done()
+        self.assertEqual(self.count(UNIT_STARTING, "dh1", "exec-generate-generate"), 1)
+        self.roll_back()
+
+    def test_is_stopped_if_the_backup_fails(self):
+        def kill_worker():
+            self.wait("the generator runs", lambda: self.count(UNIT_STARTING, "dh1", "exec-generate-generate") == 1, 60)
+            self.lab.exec("dh1", ["pkill", "-KILL", "-x", "dhetcd-worker"])
+
+        self.lab.break_script("dh1", "config_generator", "hang")
+        try:
+            fault = At(self, "run.backup.applied", kill_worker)
+            self.add(address(2), expect=ROLLED_BACK)
+            fault.done()
+        finally:
+            self.lab.fix("dh1", "config_generator")
+        self.assert_unchanged(*self.before)
+
+
 class UnpackBesideRestart(OverlapCase):
     seconds = 30
 
@@ -113,12 +203,26 @@ class UnpackBesideRestart(OverlapCase):
         self.assert_unchanged(*self.before)
 
 
-class ConfigureProves(LabCase):
+class TrustIsProved(OverlapCase):
+    seconds = 10
+
+    def test_before_the_restart(self):
+        trusted = "/etc/etcd/dh/latest/ssl/ca.crt"
+        old = self.lab.read("dh1", trusted)
+        fault = At(self, "host.Configure.ended", lambda: self.lab.exec("dh1", ["tee", trusted], input=old))
+        output = self.add(address(2), expect=ROLLED_BACK)
+        fault.done()
+        self.assertIn(f"{address(1)}: the trusted-ca-file of peer-transport-security lacks the new CA", output)
+        self.assertNotIn("restarting dh-etcd.service", output)
+        self.assert_nothing_left()
+
+
+class HostCalls(LabCase):
     seconds = 10
     lab_options = {"hosts": 1, "members": 1}
 
-    def call(self, method, **request):
-        return self.lab.exec("dh1", ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", method, "s",
+    def call(self, name, **request):
+        return self.lab.exec("dh1", ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", name, "s",
                                      json.dumps({"job": "0123abcd", **request})], check=False)
 
     def test_values_that_were_not_written(self):
@@ -127,6 +231,14 @@ class ConfigureProves(LabCase):
         for _ in range(2):
             self.assertEqual(self.call("Configure", step="finish", values={"max-txn-ops": "200"}).stderr, "")
         self.assertIn("lacks the values", self.call("Configure", step="finish", values={"max-txn-ops": "300"}).stderr)
+
+    def test_standby_only_for_a_change_of_the_locking_job(self):
+        self.assertEqual(self.call("Lock", coordinator=address(1)).stderr, "")
+        for request in ({"step": "undo", "method": "Undo"}, {"step": "start", "method": "Describe"}, {"method": "Enable"},
+                        {"step": "start", "method": "../Enable"}, {"step": "start"}):
+            self.assertIn("Standby needs a step", self.call("Standby", **request).stderr, request)
+        self.assertIn("0123abcd", self.call("Standby", job="89abcdef", step="start", method="Enable").stderr)
+        self.assertEqual(self.lab.exec("dh1", ["systemctl", "list-units", "--no-legend", "dhetcd-host-*"]).stdout, "")
 
 
 if __name__ == "__main__":

@@ -3,15 +3,21 @@
 #include "unpack-beside.h"
 
 #include <assert.h>
+#include <poll.h>
 #include <pthread.h>
 #include <sys/eventfd.h>
 
+#include "jobs/add/start.h"
 #include "jobs/core/hosts.h"
 #include "jobs/steps/steps.h"
 #include "unpack-package.h"
 
+/* Until the first member's new process runs. Hosts may share processors, and clients may be waiting for that member. */
+#define HEAD_START_MSEC 200
+
 typedef struct Beside {
         Work *w;
+        HostFacts *facts; /* by the place in the roster, of the new nodes that have completed the work */
         int restarted_fd; /* readable once the restarts have ended */
 } Beside;
 
@@ -55,28 +61,55 @@ static int unpack_on_new_node(Work *w, Host *h, void *userdata, char **reterr) {
         if (r < 0)
                 return r;
 
-        return unpack_prepare_data(w, h, reterr);
+        r = unpack_prepare_data(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        if (h->joins == 1)
+                start_stand_by(w, h);
+
+        return host_describe(h->client, CALL_TIMEOUT, beside->facts + (h - w->roster.hosts), reterr);
 }
 
 static void *unpack_in_thread(void *userdata) {
         Beside *beside = userdata;
 
+        /* After an early election the restart is over sooner than the unpacking. */
+        if (!beside->w->config->early_election)
+                (void) poll(&(struct pollfd){ .fd = beside->restarted_fd, .events = POLLIN }, 1, HEAD_START_MSEC);
+
         (void) (query_hosts(beside->w, unpack_on_new_node, beside) < 0);
         return NULL;
 }
 
+/* The restarts may read the roster's facts, so those are replaced only afterwards. */
+static void take_facts(Work *w, HostFacts *facts) {
+        FOREACH_HOST (h, w, HOSTS_NEW) {
+                HostFacts *found = facts + (h - w->roster.hosts);
+
+                if (!found->answer)
+                        continue;
+
+                host_facts_done(&h->facts);
+                h->facts = *found;
+                h->unpacked = true;
+        }
+}
+
 static int restart_beside_thread(Work *w, int (*restart)(Work *w, char **reterr), char **reterr) {
         _cleanup_close_ int fd = eventfd(0, EFD_CLOEXEC);
-        Beside beside = { .w = w, .restarted_fd = fd };
+        _cleanup_free_ HostFacts *facts = calloc(w->roster.n_hosts, sizeof(HostFacts));
+        Beside beside = { .w = w, .facts = facts, .restarted_fd = fd };
         pthread_t thread;
         int r;
 
-        if (fd < 0 || pthread_create(&thread, NULL, unpack_in_thread, &beside) != 0)
+        if (fd < 0 || !facts || pthread_create(&thread, NULL, unpack_in_thread, &beside) != 0)
                 return restart(w, reterr);
 
         r = restart(w, reterr);
         (void) eventfd_write(fd, 1);
         (void) pthread_join(thread, NULL);
+        take_facts(w, facts);
         return r;
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The hosts do the work of the step "unpack" while the members restart. That step repeats every call: it finds the
- * results, waits for what still runs, and reports the failures. */
+/* The hosts do the work of the step "unpack" while the members restart. Unless a new node has completed it, that step
+ * repeats every call: it finds the results, waits for what still runs, and reports the failures. */
 
 #include "jobs/core/work.h"
 

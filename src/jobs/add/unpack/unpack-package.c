@@ -72,8 +72,9 @@ int unpack_prepare_data(Work *w, Host *h, char **reterr) {
 
 static int check_new(Work *w, Host *h, char **reterr) {
         const HostFacts *facts = &h->facts;
-        int r = describe_host(w, h, reterr);
+        int r;
 
+        r = h->unpacked ? 0 : describe_host(w, h, reterr);
         if (r < 0)
                 return r;
         if (!facts->has_config)
@@ -100,6 +101,9 @@ int unpack_use_package(Work *w, Host *h, char **reterr) {
 
 static int prepare_host(Work *w, Host *h, char **reterr) {
         int r;
+
+        if (h->unpacked)
+                return 0;
 
         r = deliver_package(w, h, reterr);
         if (r < 0)
