@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* dhetcd-host METHOD, started by dhetcdd, and dhetcd-host METHOD JOB STEP, its transient unit; see method.h. With a
- * fingerprint as a further argument, the unit first stands by; see standby.h. */
+ * fingerprint as a further argument, the unit first stands by; see unit/standby.h. */
 
 #include "method.h"
 
@@ -17,15 +17,14 @@
 #include "host/reach/try-connect.h"
 #include "request.h"
 #include "host/scripts/script.h"
-#include "standby.h"
+#include "host/unit/standby.h"
 
 typedef struct Method {
         const char *name;
         int (*run)(const Call *c, json_t **ret, char **reterr);
-        unsigned flags;
 } Method;
 
-#define ENTRY(name, function, flags) { #name, function##_run, flags },
+#define ENTRY(name, function, flags) { #name, function##_run },
 static const Method methods[] = { HOST_PROCESS_METHODS(ENTRY) };
 #undef ENTRY
 
@@ -34,12 +33,6 @@ static const Method *find_process_method(const char *name) {
                 if (streq(methods[i].name, name))
                         return methods + i;
         return NULL;
-}
-
-unsigned method_flags(const char *name) {
-        const Method *method = find_process_method(name);
-
-        return method ? method->flags : 0;
 }
 
 static void call_done(Call *c) {
@@ -77,7 +70,7 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        c->flags = method->flags;
+        c->flags = method_flags(c->method);
         c->again = json_is_true(json_object_get(c->json, "again"));
         c->job = json_get_string(c->json, "job");
         c->step = json_get_string(c->json, "step");
@@ -90,9 +83,9 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
         r = open_call_bus(c, reterr);
         if (r < 0)
                 return r;
-        if ((method->flags & METHOD_CHANGES) && !is_unit)
+        if ((c->flags & METHOD_CHANGES) && !is_unit)
                 return call_run_unit(c, ret, reterr);
-        if (method->flags & METHOD_ADMIN)
+        if (c->flags & METHOD_ADMIN)
                 r = admin_user_read(c->bus, json_object_get(c->json, "admin"), &c->admin, reterr);
         return r < 0 ? r : method->run(c, ret, reterr);
 }

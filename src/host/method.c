@@ -10,6 +10,16 @@
 #include "basic/string-util.h"
 #include "request.h"
 
+unsigned method_flags(const char *name) {
+#define FLAGS(method, function, flags)                                                                                 \
+        if (streq(name, #method))                                                                                      \
+                return flags;
+        HOST_PROCESS_METHODS(FLAGS)
+#undef FLAGS
+
+        return 0;
+}
+
 uint64_t call_timeout(const Call *c) {
         return method_timeout(c->json);
 }

@@ -5,7 +5,7 @@
  * checked rights and lock; it starts "dhetcd-host METHOD" with the request on its standard input, and sends
  * what comes out of it to whoever asked. A method that changes something goes on when its connection is lost or dhetcdd
  * is restarted: as the transient unit dhetcd-host-JOB-STEP-METHOD.service, which the first process waits for
- * (run-unit.c), and the same call again finds. */
+ * (unit/run-unit.c), and the same call again finds. */
 
 #include <stdint.h>
 #include <systemd/sd-bus.h>

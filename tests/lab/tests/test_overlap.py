@@ -23,7 +23,8 @@ class OverlapCase(LabCase):
         return f"dhetcd-{kind}-{self.newest_job()['job']}-{rest}.service"
 
     def count(self, event, host, name):
-        return len(self.lab.exec(host, ["journalctl", "-o", "json", event, f"UNIT={self.unit(name)}"]).stdout.splitlines())
+        entries = self.lab.exec(host, ["journalctl", "-o", "json", event, f"UNIT={self.unit(name)}"]).stdout
+        return len(entries.splitlines())
 
     def roll_back(self):
         self.assertEqual(self.dhetcd("rollback", "--yes", self.newest_job()["job"]).returncode, 0)
@@ -104,8 +105,9 @@ class UnitsStandBy(OverlapCase):
     WAITING = (("dh3", "host-start-2-Enable"), ("dh1", "host-finish-Configure"), ("dh2", "host-finish-Configure"),
                ("dh3", "host-finish-Configure"))
 
-    def state(self, host, name):
-        return self.lab.exec(host, ["systemctl", "is-active", self.unit(name)], check=False).stdout.strip()
+    def unit_states(self):
+        return {self.lab.exec(host, ["systemctl", "is-active", self.unit(name)], check=False).stdout.strip()
+                for host, name in self.WAITING}
 
     def add_two(self, between, **options):
         fault = At(self, "run.add-learner-2.before-intent", between)
@@ -117,7 +119,7 @@ class UnitsStandBy(OverlapCase):
 
     def test_and_change_nothing_before_their_calls(self):
         def look():
-            self.assertEqual({self.state(*each) for each in self.WAITING}, {"activating"})
+            self.assertEqual(self.unit_states(), {"activating"})
             self.assertFalse(self.lab.host("dh3").path("/etc/systemd/system/dh-etcd.service").exists())
             self.assertNotIn(address(3), self.lab.read("dh1", "/etc/etcd/dh/latest/config.yaml"))
             socket = f"/var/lib/dhetcd/host/{self.newest_job()['job']}/calls/finish.Configure.standby"
@@ -132,7 +134,8 @@ class UnitsStandBy(OverlapCase):
     def test_are_replaced_if_killed_or_set_up_for_another_folder(self):
         def disturb():
             self.lab.exec("dh3", ["systemctl", "kill", "-s", "KILL", self.unit("host-start-2-Enable")])
-            self.lab.exec("dh2", ["sh", "-ec", "cd /etc/sysconfig/deephaven; cp -a etcd new; mv etcd /root/old; mv new etcd"])
+            replace = "cd /etc/sysconfig/deephaven; cp -a etcd new; mv etcd /root/old; mv new etcd"
+            self.lab.exec("dh2", ["sh", "-ec", replace])
 
         self.add_two(disturb)
         self.assertEqual(self.starts(), [2, 1, 2, 1])
@@ -140,7 +143,7 @@ class UnitsStandBy(OverlapCase):
         self.roll_back()
 
     def test_end_by_themselves(self):
-        self.add_two(lambda: self.wait("they have ended", lambda: {self.state(*each) for each in self.WAITING} == {"inactive"}, 25))
+        self.add_two(lambda: self.wait("they have ended", lambda: self.unit_states() == {"inactive"}, 25))
         self.assertEqual(self.starts(), [2, 2, 2, 2])
         self.roll_back()
 
@@ -156,7 +159,7 @@ class GenerateBesideBackup(OverlapCase):
 
     def test_runs_once(self):
         def wait():
-            self.wait("the generator has ended", lambda: self.count(UNIT_STARTED, "dh1", "host-generate-Generate") == 1, 60)
+            self.wait("it has ended", lambda: self.count(UNIT_STARTED, "dh1", "host-generate-Generate") == 1, 60)
 
         fault = At(self, "run.backup.applied", wait)
         self.add(address(2))
@@ -234,8 +237,8 @@ class HostCalls(LabCase):
 
     def test_standby_only_for_a_change_of_the_locking_job(self):
         self.assertEqual(self.call("Lock", coordinator=address(1)).stderr, "")
-        for request in ({"step": "undo", "method": "Undo"}, {"step": "start", "method": "Describe"}, {"method": "Enable"},
-                        {"step": "start", "method": "../Enable"}, {"step": "start"}):
+        for request in ({"step": "undo", "method": "Undo"}, {"step": "start", "method": "Describe"},
+                        {"step": "start", "method": "../Enable"}, {"step": "start"}, {"method": "Enable"}):
             self.assertIn("Standby needs a step", self.call("Standby", **request).stderr, request)
         self.assertIn("0123abcd", self.call("Standby", job="89abcdef", step="start", method="Enable").stderr)
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "list-units", "--no-legend", "dhetcd-host-*"]).stdout, "")

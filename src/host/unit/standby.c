@@ -10,6 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "basic/files/fs.h"
 #include "basic/string-util.h"
 
 #define WAIT_SECONDS 15
@@ -73,13 +74,15 @@ static void exit_quietly(int number) {
 static int accept_call(const char *path) {
         _cleanup_close_ int listener = -EBADF;
         struct sockaddr_un address;
-        int fd;
+        int fd, r;
 
         listener = open_standby_socket(path, &address);
         if (listener < 0)
                 return listener;
 
-        (void) unlink(path);
+        r = unlink_durable(path); /* of a unit that was killed */
+        if (r < 0)
+                return r;
         if (bind(listener, (struct sockaddr *) &address, sizeof(address)) < 0 || listen(listener, 1) < 0)
                 return -errno;
 
@@ -89,7 +92,7 @@ static int accept_call(const char *path) {
                 fd = -errno;
         (void) signal(SIGTERM, SIG_DFL);
 
-        (void) unlink(path);
+        (void) (unlink_durable(path) < 0);
         return fd;
 }
 

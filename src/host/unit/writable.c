@@ -10,7 +10,7 @@
 #include "disk/data-path.h"
 #include "disk/roots.h"
 #include "host/methods/take-snapshot.h"
-#include "request.h"
+#include "host/request.h"
 #include "txn/snapshot.h"
 
 static int add_writable(char ***list, const char *path, size_t n) {

@@ -13,8 +13,8 @@
 #include "bus/unit-properties.h"
 #include "bus/unit-run.h"
 #include "bus/unit-state.h"
-#include "method.h"
-#include "request.h"
+#include "host/method.h"
+#include "host/request.h"
 #include "standby.h"
 #include "writable.h"
 

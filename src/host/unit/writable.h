@@ -3,7 +3,7 @@
 
 /* What the unit of a call may write. */
 
-#include "method.h"
+#include "host/method.h"
 
 /* Returns the paths for ReadWritePaths=; one that may be missing begins with "-". Caller frees. */
 int call_find_writable(const Call *c, char ***ret, char **reterr) _must_check_;
