@@ -55,8 +55,9 @@ that change, and the journal names it.
 *generate*: "config_generator.sh --self-signed --servers …", "replace the newly generated passwords in the archive with the previously existing ones"
 	On the job's host, once for all nodes of the job, with the cluster ID that _/etc/etcd/dh/latest_ names. Members keep their node
 	numbers; new nodes get free ones. The package gets the present passwords, and its clients and members trust the present members; see
-	TRUST. The script works on copies, and is started while the backup is saved. The job is rolled back here if a certificate is
-	not valid for the clients' _authority_. Undo: nothing was changed.
+	TRUST. The script works on copies, so it is started while the backup is saved, unless *WritePaths=* is set. If that run fails
+	before the backup ends, it is repeated. The job is rolled back here if a certificate is not valid for the clients' _authority_.
+	Undo: nothing was changed.
 
 *add-early*: nothing on the page
 	*add-learner* for the job's first node, done before *trust-new-ca* restarts the members, because etcd adds no member for 5 seconds after a

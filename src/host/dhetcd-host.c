@@ -114,7 +114,8 @@ int main(int argc, char *argv[]) {
         }
         c.method = argv[1];
         r = is_unit ? method_files(argv[2], argv[3], c.method, &files) : 0;
-        if (r >= 0 && argc == 5 && !standby_wait(files.standby, argv[4]))
+        /* A call removes the result before it wakes the unit; only the repetition of a finished call leaves it. */
+        if (r >= 0 && argc == 5 && (!standby_wait(files.standby, argv[4]) || path_exists(files.result) > 0))
                 return EXIT_SUCCESS;
         if (r >= 0)
                 r = is_unit ? json_file_read(files.request, &c.json, &why)

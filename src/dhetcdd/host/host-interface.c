@@ -34,6 +34,7 @@ static const char *const within[][2] = {
         { "Unpack", "ended" },
         { "Configure", "made" },
         { "Configure", "ended" },
+        { "Enable", "stored" },
         { "Enable", "ended" },
         { "PrepareDataDirectory", "moved" },
         { "PrepareDataDirectory", "ended" },

@@ -41,12 +41,15 @@ static int on_process_timeout(sd_event_source *s, uint64_t usec, void *userdata)
         return 0;
 }
 
+static bool starts_call_unit(const HostOperation *op) {
+        return (op->method->flags & METHOD_CHANGES) || op->request.standby.method;
+}
+
 /* What is being done for the job, and has not started its unit yet, must not begin any more: Undo's own process finds
  * only units. */
 static void cancel_others(const HostOperation *undo) {
         for (HostOperation *i = undo->host->operations; i; i = i->next)
-                if (i != undo && (i->method->flags & METHOD_CHANGES) && i->process.pid > 0 &&
-                    streq(i->job, undo->job)) {
+                if (i != undo && starts_call_unit(i) && i->process.pid > 0 && streq(i->job, undo->job)) {
                         i->process.canceled = true;
                         (void) kill(i->process.pid, SIGKILL);
                 }
@@ -89,8 +92,12 @@ static int spawn_host_process(HostOperation *op) {
 
 int host_process_start(HostOperation *op) {
         bool undoes = op->method->flags & METHOD_UNDOES;
-        int r = undoes ? host_room_free(op->job) : op->method->flags & METHOD_CHANGES ? check_undo(op) : 0;
+        int r = 0;
 
+        if (undoes)
+                r = host_room_free(op->job);
+        else if (starts_call_unit(op))
+                r = check_undo(op);
         if (r < 0)
                 return r;
         if (undoes || streq(op->request.manage_unit.verb, "stop")) /* what is at work would start it again */

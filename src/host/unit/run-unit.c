@@ -78,25 +78,34 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
         return method_answer(result, ret, reterr);
 }
 
-/* For a unit that another process has started. `job` is systemd's, or 0 if that has ended. */
-static int wait_for_result(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
-                           char **reterr) {
-        _cleanup_free_ char *why = NULL;
-
-        if (job != 0)
-                (void) (unit_run_attach(c->bus, job, unit, call_timeout(c) + GRACE, &why) < 0);
-        return read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
-}
-
 static int wait_for_woken_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *why = NULL;
         int r;
 
         r = unit_read_state(c->bus, unit, &state, reterr);
         if (r < 0)
                 return r;
+        if (state.job != 0)
+                (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, &why) < 0);
 
-        return wait_for_result(c, files, unit, state.job, ret, reterr);
+        return read_result(files, unit, why ?: "its unit has ended", ret, reterr);
+}
+
+/* The earlier call may have died before it woke a unit that stands by. Returns 1, or 0 if that unit has ended without
+ * executing the request. */
+static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
+                                 char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        (void) wake_unit(c, files);
+        r = unit_run_attach(c->bus, job, unit, call_timeout(c) + GRACE, &why);
+        if ((r >= 0 || r == -ENXIO) && path_exists(files->result) == 0)
+                return 0;
+
+        r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
+        return r < 0 ? r : 1;
 }
 
 /* ---- all of it ---- */
@@ -170,11 +179,8 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
         r = unit_read_state(c->bus, unit, &state, reterr);
         if (r < 0)
                 return r;
-        if (state.job != 0) {
-                (void) wake_unit(c, files); /* the earlier call may have died just before doing so */
-                r = wait_for_result(c, files, unit, state.job, ret, reterr);
-                return r < 0 ? r : 1;
-        }
+        if (state.job != 0)
+                return wait_for_earlier_call(c, files, unit, state.job, ret, reterr);
         if (!is_replayed(c))
                 return 0;
         r = json_file_read(files->result, &result, NULL);
@@ -215,6 +221,7 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
+        CALL_FAILPOINT(c, "stored");
         return run_method_unit(c, &files, unit, ret, reterr);
 }
 

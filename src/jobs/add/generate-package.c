@@ -62,7 +62,7 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
         return has_every_config(package, reterr);
 }
 
-/* A second call sends the same request, and so waits for the first. */
+/* A second call sends the same request: it waits for the first, or gets its success. A failure is tried once more. */
 static int call_generator(Work *w, char **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
         _cleanup_json_ json_t *servers = json_from_strv(nodes);
@@ -88,6 +88,10 @@ static void generate_begin_early(void *world) {
         Work *w = world;
         HostClient *own = work_this_host(w)->client;
         char digest[DIGEST_HEX_SIZE];
+
+        /* The script might change the files that the backup is saving. */
+        if (w->config->script_write_paths)
+                return;
 
         host_standby(own, w->job, step_generate.name, HOST_METHOD(Generate), w->config->step_timeout_usec);
         if (host_snapshot(own, w->job, step_generate.name, CALL_TIMEOUT, digest, NULL) < 0)

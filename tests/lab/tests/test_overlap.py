@@ -2,6 +2,7 @@
 """What an addition does early, or keeps for later, to save time: its outcome is the same."""
 
 import json
+import threading
 import unittest
 
 from support import ROLLED_BACK, At, LabCase, address, members, states
@@ -101,7 +102,7 @@ class SurveyStays(OverlapCase):
 
 
 class UnitsStandBy(OverlapCase):
-    seconds, independent = 90, True
+    seconds, independent = 140, True
     WAITING = (("dh3", "host-start-2-Enable"), ("dh1", "host-finish-Configure"), ("dh2", "host-finish-Configure"),
                ("dh3", "host-finish-Configure"))
 
@@ -140,6 +141,34 @@ class UnitsStandBy(OverlapCase):
         self.add_two(disturb)
         self.assertEqual(self.starts(), [2, 1, 2, 1])
         self.assert_nothing_left()
+        self.roll_back()
+
+    def lose_call(self, meanwhile):
+        """The daemon of dh3 dies when Enable has stored its request, and has not woken the unit."""
+        def kill():
+            try:
+                self.wait("the request is stored", lambda: self.is_reached("dh3"), 60)
+                meanwhile()
+                self.lab.exec("dh3", ["systemctl", "kill", "-s", "KILL", "dhetcdd"])
+            finally:
+                self.disarm("dh3")
+
+        self.wait_at("host.Enable.stored", "dh3")
+        killer = threading.Thread(target=kill)
+        killer.start()
+        self.add(address(2), address(3))
+        killer.join()
+        self.assertEqual(self.count(UNIT_STARTING, "dh3", "exec-start-2-enable"), 1)
+
+    def test_are_woken_by_a_repeated_call(self):
+        self.lose_call(lambda: None)
+        self.assertEqual(self.starts()[0], 1)
+        self.roll_back()
+
+    def test_are_replaced_if_a_repeated_call_cannot_wake_them(self):
+        socket = "/var/lib/dhetcd/host/*/calls/start-2.Enable.standby"
+        self.lose_call(lambda: self.lab.exec("dh3", ["sh", "-c", f"rm {socket}"]))
+        self.assertEqual(self.starts()[0], 2)
         self.roll_back()
 
     def test_end_by_themselves(self):
