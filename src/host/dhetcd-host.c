@@ -90,6 +90,26 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
         return r < 0 ? r : method->run(c, ret, reterr);
 }
 
+/* Returns 1 with the stored request, or 0 if the unit has only stood by. `fingerprint` is NULL unless it is to. */
+static int read_unit_request(Call *c, const char *job, const char *step, const char *fingerprint, MethodFiles *files,
+                             char **reterr) {
+        int r;
+
+        r = method_files(job, step, c->method, files);
+        if (r < 0)
+                return r;
+
+        /* A call removes the result before it wakes the unit; only the repetition of a finished call leaves it. */
+        if (fingerprint && (!standby_wait(files->standby, fingerprint) || path_exists(files->result) > 0))
+                return 0;
+
+        r = json_file_read(files->request, &c->json, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
+}
+
 int main(int argc, char *argv[]) {
         bool is_unit = argc == 4 || argc == 5;
         _cleanup_(method_files_done) MethodFiles files = {};
@@ -113,13 +133,12 @@ int main(int argc, char *argv[]) {
                 return 2;
         }
         c.method = argv[1];
-        r = is_unit ? method_files(argv[2], argv[3], c.method, &files) : 0;
-        /* A call removes the result before it wakes the unit; only the repetition of a finished call leaves it. */
-        if (r >= 0 && argc == 5 && (!standby_wait(files.standby, argv[4]) || path_exists(files.result) > 0))
-                return EXIT_SUCCESS;
-        if (r >= 0)
-                r = is_unit ? json_file_read(files.request, &c.json, &why)
-                            : method_read_fd(STDIN_FILENO, &c.json, &why);
+        if (is_unit) {
+                r = read_unit_request(&c, argv[2], argv[3], argv[4], &files, &why);
+                if (r == 0)
+                        return EXIT_SUCCESS;
+        } else
+                r = method_read_fd(STDIN_FILENO, &c.json, &why);
         if (r >= 0)
                 r = run_method(&c, is_unit, &answer, &why);
 

@@ -105,7 +105,10 @@ static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const 
                 return 0;
 
         r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 /* ---- all of it ---- */

@@ -35,7 +35,10 @@ static int end_etcd_query(EtcdQuery *q, int of_hosts) {
         else
                 (void) run_etcd_query(q);
 
-        return of_hosts < 0 ? of_hosts : q->result;
+        if (of_hosts < 0)
+                return of_hosts;
+
+        return q->result;
 }
 
 int view_gather_survey_and_data(Work *w, SurveyFlags flags, View *v) {
