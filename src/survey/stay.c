@@ -6,9 +6,10 @@
 #include <poll.h>
 #include <pthread.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 
+#include "basic/files/unix-socket.h"
+#include "basic/string-util.h"
 #include "bus/survey.h"
 
 /* systemd's timeout is for the first survey only. Where a later one hangs, as on a dead mount, SIGALRM ends it. */
@@ -25,23 +26,23 @@ static void close_in_child(void) {
 }
 
 int stay_listen(void) {
-        _cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-        struct sockaddr_un address = { .sun_family = AF_UNIX };
         const char *dir = getenv("RUNTIME_DIRECTORY");
+        _cleanup_free_ char *path = NULL;
+        _cleanup_close_ int fd = -EBADF;
         int r;
 
         assert(listener < 0);
 
-        if (fd < 0)
-                return -errno;
         if (!dir)
                 return -ENOENT;
 
-        r = snprintf(address.sun_path, sizeof(address.sun_path), "%s/" SURVEY_SOCKET, dir);
-        if ((size_t) r >= sizeof(address.sun_path))
-                return -ENAMETOOLONG;
-        if (bind(fd, (struct sockaddr *) &address, sizeof(address)) < 0 || listen(fd, 1) < 0)
-                return -errno;
+        path = format("%s/" SURVEY_SOCKET, dir);
+        if (!path)
+                return -ENOMEM;
+
+        fd = unix_socket_listen(path, SOCK_STREAM | SOCK_NONBLOCK);
+        if (fd < 0)
+                return fd;
 
         r = pthread_atfork(NULL, NULL, close_in_child);
         if (r != 0)
@@ -61,7 +62,6 @@ static FILE *open_stream(int connection, const char *mode) {
 }
 
 static int serve_one(StayFunction answer) {
-        static const struct timeval timeout = { .tv_sec = SURVEY_TRY_USEC / USEC_PER_SEC };
         _cleanup_(fclosep) FILE *in = NULL, *out = NULL;
         _cleanup_close_ int connection = -EBADF;
         int r;
@@ -70,9 +70,12 @@ static int serve_one(StayFunction answer) {
                 return 0;
 
         connection = accept(listener, NULL, NULL);
-        if (connection < 0 || setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) < 0 ||
-            setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) < 0)
+        if (connection < 0)
                 return -errno;
+
+        r = unix_socket_set_timeout(connection, SURVEY_TRY_USEC / USEC_PER_SEC);
+        if (r < 0)
+                return r;
 
         in = open_stream(connection, "r");
         out = open_stream(connection, "w");

@@ -5,27 +5,10 @@
 #include <assert.h>
 #include <glob.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #include "basic/error.h"
+#include "basic/files/unix-socket.h"
 #include "bus/survey.h"
-
-static int connect_survey(const char *path, uint64_t timeout) {
-        _cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        const struct timeval limit = { .tv_sec = (time_t) (timeout / USEC_PER_SEC) };
-        struct sockaddr_un address = { .sun_family = AF_UNIX };
-
-        if (fd < 0)
-                return -errno;
-        if ((size_t) snprintf(address.sun_path, sizeof(address.sun_path), "%s", path) >= sizeof(address.sun_path))
-                return -ENAMETOOLONG;
-        if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) < 0 ||
-            setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit)) < 0 ||
-            connect(fd, (struct sockaddr *) &address, sizeof(address)) < 0)
-                return -errno;
-
-        return TAKE_FD(fd);
-}
 
 /* Only root can make the folder, and the unit's name makes it this job's. */
 static int find_survey(const char *job, uint64_t timeout) {
@@ -37,7 +20,7 @@ static int find_survey(const char *job, uint64_t timeout) {
         if (glob(pattern, 0, NULL, &found) != 0)
                 return -ENOENT;
 
-        return connect_survey(found.gl_pathv[0], timeout);
+        return unix_socket_connect(found.gl_pathv[0], SOCK_STREAM, (unsigned) (timeout / USEC_PER_SEC));
 }
 
 int survey_again(const char *job, const char *request, uint64_t timeout, char *ret, size_t size, char **reterr) {
