@@ -26,7 +26,6 @@ protobuf_c = dependency('libprotobuf-c')
 libcrypto = dependency('libcrypto')
 libssl = dependency('libssl')
 inih = dependency('inih')
-systemd = dependency('systemd', required : false)
 
 prefix = get_option('prefix')
 libexec = prefix / get_option('libexecdir') / 'dhetcd'

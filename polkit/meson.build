@@ -6,7 +6,7 @@ datadir = prefix / get_option('datadir')
 allowed = []
 foreach name : run_command('sed', '-nE', '-e', ':join', '-e', '/, +[\\]$/ { N; b join', '-e', '}',
     '-e', '/METHOD_LOCAL/d; s/^ +X[(]([A-Za-z]+),.*[)].*/\\1/p',
-    files('../src/remote/host-methods.h'), check : true).stdout().split()
+    files('../src/protocol/host-methods.h'), check : true).stdout().split()
   allowed += '    <allow send_destination="org.dhetcd1" send_interface="org.dhetcd1.Host" send_member="@0@"/>'.format(name)
 endforeach
 configure_file(input : 'org.dhetcd1.conf.in', output : 'org.dhetcd1.conf',

@@ -1,14 +1,20 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
+path_args = ['-DDHETCD_BIN_DIR="@0@"'.format(prefix / get_option('bindir')), '-DDHETCD_LIBEXEC_DIR="@0@"'.format(libexec)]
+
+# A folder may use only those before it.
 subdir('basic')
+subdir('protocol')
 subdir('txn')
 subdir('deephaven')
 subdir('disk')
-subdir('bus')
+subdir('systemd')
 subdir('remote')
-subdir('host')
 subdir('etcd')
+subdir('inspect')
+subdir('engine')
+subdir('kinds')
+subdir('host')
 subdir('survey')
-subdir('jobs')
 subdir('worker')
 subdir('dhetcdd')
 subdir('cli')

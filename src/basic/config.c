@@ -11,8 +11,8 @@
 #include <inttypes.h>
 #include <stddef.h>
 
-#include "basic/files/fs.h"
 #include "error.h"
+#include "fs.h"
 #include "string-util.h"
 
 #define DROPINS_MAX 256U

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-#include "basic/files/fs.h"
+#include "fs.h"
 #include "string-util.h"
 
 #define FILE_WANTED "/var/lib/dhetcd/failpoints"

@@ -1,9 +1,22 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 basic_sources = files(
-  'config.c', 'error.c', 'event.c', 'job-kind.c', 'names/node-name.c',
-  'process.c', 'string-util.c', 'text-diff.c', 'time-of-day.c',
-  'files/digest.c', 'files/fs.c', 'files/json-file.c', 'files/replaceable.c', 'files/untrusted-path.c', 'files/xattr.c',
-  'files/unix-socket.c', 'tls/certificates.c')
+  'certificates.c',
+  'config.c',
+  'digest.c',
+  'error.c',
+  'event.c',
+  'fs.c',
+  'json-file.c',
+  'node-name.c',
+  'process.c',
+  'replaceable.c',
+  'string-util.c',
+  'text-diff.c',
+  'time-of-day.c',
+  'unix-socket.c',
+  'untrusted-path.c',
+  'xattr.c',
+)
 if get_option('failpoints')
   basic_sources += files('failpoint.c')
 endif

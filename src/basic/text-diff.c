@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "basic/files/fs.h"
+#include "fs.h"
 #include "process.h"
 #include "string-util.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "cli.h"
 
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */

@@ -7,13 +7,13 @@
 #include <signal.h>
 #include <locale.h>
 
-#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
-#include "nodes/node-names.h"
+#include "node-names.h"
 #include "pager.h"
-#include "v0/v0.h"
+#include "protocol/job-kind.h"
+#include "v0.h"
 
 #define DEADLINE_SECONDS 2
 #define HELP_COLUMN 25 /* where the texts of --help begin */

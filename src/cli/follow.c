@@ -8,14 +8,14 @@
 
 #include "basic/error.h"
 #include "basic/event.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/host-state.h"
-#include "bus/names.h"
-#include "bus/signal-sender.h"
 #include "cli.h"
 #include "job-text.h"
 #include "journal-follow.h"
 #include "live.h"
+#include "systemd/host-state.h"
+#include "systemd/signal-sender.h"
 #include "table.h"
 
 #define TICK_USEC (250 * USEC_PER_MSEC)      /* the journal is read, and the picture drawn */

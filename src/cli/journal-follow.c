@@ -4,8 +4,8 @@
 
 #include <systemd/sd-journal.h>
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 
 struct JournalFollow {
         sd_journal *journal;

@@ -5,12 +5,12 @@
 #include <ctype.h>
 
 #include "basic/config.h"
-#include "basic/files/fs.h"
-#include "basic/job-kind.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "cli.h"
 #include "command-line.h"
+#include "protocol/job-kind.h"
 #include "remote/known-hosts.h"
 
 bool has_word(const char *words, const char *word) {

@@ -7,7 +7,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
-#include "v0/v0.h"
+#include "v0.h"
 
 #define REQUEST "add plan check rehearse schedule grow replace" /* what asks for an addition, or would */
 #define FIRST_KEY 0x100 /* of those without a letter; then by their place in the table */

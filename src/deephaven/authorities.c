@@ -11,9 +11,9 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 #define FILES_MAX 256U
 

@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#include "basic/tls/certificates.h"
+#include "basic/certificates.h"
 
 /* The CA certificates (basicConstraints CA, or self-signed v1) in a PEM text, each once, as PEM; "" where none.
  * Anything that is not a certificate (keys, comments) is passed over. -EBADMSG where a certificate block does not

@@ -8,7 +8,7 @@
 #include <sys/xattr.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "cnf/cluster-cnf.h"
 

@@ -10,5 +10,5 @@ deephaven = declare_dependency(
     'yaml/config-settings.c',
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',
     include_directories : src_inc,
-    dependencies : [basic, libyaml, libarchive, libcrypto]),
-  dependencies : [basic, libarchive])
+    dependencies : [protocol, libyaml, libarchive, libcrypto]),
+  dependencies : [protocol, libarchive])

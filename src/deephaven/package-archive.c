@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "package-check.h"
 #include "package.h"

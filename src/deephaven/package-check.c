@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 
 #define DEPTH_MAX 16U
 #define NAME_LENGTH_MAX 255U

@@ -8,14 +8,14 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "clients/package-update.h"
+#include "deephaven/yaml/config-yaml.h"
 #include "package-archive.h"
 #include "package-check.h"
 #include "package-config.h"
 #include "tls/package-tls.h"
-#include "deephaven/yaml/config-yaml.h"
 
 #define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define PASSWORD_SIZE_MAX 4096U

@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
+#include "basic/digest.h"
 #include "basic/error.h"
-#include "basic/files/digest.h"
 #include "basic/string-util.h"
 #include "package-archive.h"
 #include "package-check.h"

@@ -4,10 +4,10 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
 
 int vendor_scripts_check(char **reterr) {
         static const char *const trees[] = { DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR };

@@ -11,8 +11,8 @@
 
 #include "basic/error.h"
 #include "basic/event.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "dhetcdd/host/host.h"
 #include "dhetcdd/manager/manager.h"
 #include "job.h"

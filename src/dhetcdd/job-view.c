@@ -5,10 +5,10 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "job-steps.h"
 
 /* ---- the members before and after ---- */

@@ -5,13 +5,13 @@
 #include <fcntl.h>
 #include <systemd/sd-id128.h>
 
+#include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/failpoint.h"
-#include "basic/files/digest.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 
 static const char *const state_names[_JOB_STATE_MAX] = {
         [JOB_QUEUED] = "queued",     [JOB_RUNNING] = "running",         [JOB_SUCCEEDED] = "succeeded",

@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "basic/job-kind.h"
 #include "basic/json-util.h"
+#include "protocol/job-kind.h"
 #include "txn/txn-log.h"
 
 #define JOB_TEXT_MAX (16U * 1024U) /* of each; what is longer is cut */

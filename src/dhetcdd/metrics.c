@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/backup/backup-store.h"
 

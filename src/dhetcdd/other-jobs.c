@@ -3,7 +3,7 @@
 #include "other-jobs.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/lock-file.h"
 #include "job-view.h"

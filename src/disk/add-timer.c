@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/string-util.h"
 
 #define ON_SIZE_MAX 256U

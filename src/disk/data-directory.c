@@ -9,10 +9,10 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/replaceable.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/replaceable.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 #define FAILED_MAX 100U /* undone so often under one tag: something else is wrong */
 #define TAG_MAX 100U

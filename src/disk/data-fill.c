@@ -12,9 +12,9 @@
 #include <sys/wait.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 #define STAGING ".dhetcd-fill"
 #define MADE "data" /* in it */

@@ -5,9 +5,9 @@
 #include <fcntl.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 #define DEPTH_MAX 16U
 

@@ -8,9 +8,9 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "deephaven/yaml/config-yaml.h"
 
 static bool is_below(const char *path, const char *dir) {

@@ -7,10 +7,10 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
 #include "data-directory.h"
 
 /* ---- where it is ---- */

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "basic/error.h"
-#include "basic/files/json-file.h"
+#include "basic/json-file.h"
 #include "basic/string-util.h"
 
 void host_lock_done(HostLock *lock) {

@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "basic/json-util.h"
-#include "bus/names.h"
+#include "basic/names.h"
 
 #define HOST_LOCK_PATH DHETCD_HOST_DIR "/lock.json"
 

@@ -2,8 +2,8 @@
 
 #include "own-address.h"
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "deephaven/yaml/config-yaml.h"
 
 json_t *host_addresses(void) {

@@ -9,11 +9,11 @@
 #include <unistd.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/replaceable.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "basic/replaceable.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
 #include "deephaven/yaml/config-yaml.h"
 
 #define UNIT_DIR "/etc/systemd/system/"

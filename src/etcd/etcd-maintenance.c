@@ -6,8 +6,8 @@
 
 #include <inttypes.h>
 
+#include "basic/digest.h"
 #include "basic/error.h"
-#include "basic/files/digest.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
 

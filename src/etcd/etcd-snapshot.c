@@ -8,7 +8,7 @@
 #include <sys/file.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
 #include "snapshot-sink.h"

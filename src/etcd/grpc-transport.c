@@ -8,9 +8,9 @@
 #include <signal.h>
 #include <time.h>
 
+#include "basic/certificates.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
-#include "basic/tls/certificates.h"
 
 #if LIBCURL_VERSION_NUM < 0x074200 /* 7.66 */
 #define curl_multi_poll curl_multi_wait

@@ -8,7 +8,7 @@
 
 #include <openssl/evp.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 
 /* Aligned for O_DIRECT, which has less work with huge pages. Caller frees. */
 static uint8_t *new_block(void) {

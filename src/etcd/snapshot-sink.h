@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "basic/cleanup.h"
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 
 #define SNAPSHOT_BLOCK_SIZE (4U << 20)
 

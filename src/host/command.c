@@ -5,11 +5,11 @@
 #include <assert.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
-#include "bus/units/unit-io.h"
-#include "bus/unit-properties.h"
-#include "bus/unit-run.h"
+#include "systemd/unit-io.h"
+#include "systemd/unit-properties.h"
+#include "systemd/unit-run.h"
 
 #define ANSWER_GRACE (10 * USEC_PER_SEC)
 

@@ -8,16 +8,16 @@
 #include <systemd/sd-event.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "defrag-copy.h"
 #include "disk/own-address.h"
-#include "host/maintain/defrag.h"
-#include "host/reach/try-connect.h"
-#include "request.h"
+#include "host/methods/try-connect.h"
 #include "host/scripts/script.h"
-#include "host/unit/standby.h"
+#include "protocol/method-files.h"
+#include "standby.h"
 
 typedef struct Method {
         const char *name;

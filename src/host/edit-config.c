@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "basic/error.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "request.h"
+#include "basic/untrusted-path.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "protocol/method-files.h"
 
 #define EDITS_MAX 16U
 

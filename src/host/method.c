@@ -5,10 +5,10 @@
 #include <stdarg.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/string-util.h"
-#include "request.h"
+#include "protocol/method-files.h"
 
 unsigned method_flags(const char *name) {
 #define FLAGS(method, function, flags)                                                                                 \

@@ -14,14 +14,14 @@
 #include "basic/failpoint.h"
 #include "basic/json-util.h"
 #include "host/methods/admin-user.h"
-#include "remote/host-methods.h"
-#include "remote/host-requests.h"
+#include "protocol/host-methods.h"
+#include "protocol/host-requests.h"
 
 #define METHOD_UNIT "dhetcd-host-%s-%s-%s.service" /* job, step, method */
 
 typedef struct Call {
         const char *method;
-        unsigned flags;         /* remote/host-methods.h */
+        unsigned flags;         /* protocol/host-methods.h */
         const char *job, *step; /* borrowed from the request; NULL where it has none */
         char *dir;              /* host/JOB */
         json_t *json;           /* the request as it came */

@@ -3,15 +3,15 @@
 #include "places.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "disk/data-directory.h"
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
 #include "disk/data-place.h"
 #include "disk/lock-file.h"
-#include "request.h"
+#include "protocol/method-files.h"
 
 /* ---- the note ---- */
 

@@ -8,12 +8,12 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
 #include "disk/roots.h"
-#include "request.h"
+#include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
 #define TRIES_MAX 5U /* files that others change in between */

@@ -3,9 +3,9 @@
 #include "stop.h"
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/unit-run.h"
+#include "systemd/unit-run.h"
 
 #define STOP_TIMEOUT (60 * USEC_PER_SEC)
 #define ROUNDS_MAX 10U

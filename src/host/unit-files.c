@@ -2,10 +2,10 @@
 
 #include "unit-files.h"
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "disk/roots.h"
-#include "request.h"
+#include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
 #define NOTE "unit-files"

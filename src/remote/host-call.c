@@ -10,12 +10,12 @@
 #include <poll.h>
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/host-state.h"
-#include "bus/names.h"
-#include "bus/units/unit-failure.h"
 #include "host-connection.h"
 #include "ssh-command.h"
+#include "systemd/host-state.h"
+#include "systemd/unit-failure.h"
 
 #define REMOTE_TEXT_MAX 2048U
 #define DAEMON_TRIES 4U        /* a call that kills it each time must have an end */

@@ -7,8 +7,8 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
-#include "bus/survey.h"
 #include "host-call.h"
+#include "protocol/survey.h"
 
 #define OUTPUT_LINES_MAX 500U
 #define DIFFERENCES_MAX 200U

@@ -18,10 +18,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "basic/files/digest.h"
-#include "bus/host-facts.h"
-#include "host-methods.h"
-#include "host-requests.h"
+#include "basic/digest.h"
+#include "protocol/host-facts.h"
+#include "protocol/host-methods.h"
+#include "protocol/host-requests.h"
 
 /* How long a host, or its etcd, that was there and does not answer is waited for. */
 #define HOST_UNREACHABLE_SECONDS 15U
@@ -105,7 +105,7 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
  * and from then on no other is heeded. -EREMOTEIO names what is still not as it was. */
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) _must_check_;
 
-/* Survey(…): what the host can reach, as bus/survey.h has it. `job` may be NULL.
+/* Survey(…): what the host can reach, as protocol/survey.h has it. `job` may be NULL.
  * TryConnect(urls) → results is for callers with dhetcd 1.0: for each https://ADDRESS:PORT "connected", "refused", or
  * why it cannot be reached. */
 int host_survey(HostClient *h, const char *job, const SurveyRequest *request, json_t **ret, char **reterr) _must_check_;

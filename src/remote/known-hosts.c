@@ -4,7 +4,7 @@
 
 #include <openssl/evp.h>
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/string-util.h"
 
 #define KEYS_MAX 4096U

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 
 #define GLOBAL_KNOWN_HOSTS "/etc/ssh/ssh_known_hosts" /* of all users */
 #define KNOWN_HOSTS_SIZE_MAX (1024U * 1024U)

@@ -1,16 +1,13 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# The arguments of a call, for both of its ends. May use basic.
-host_requests = declare_dependency(
-  link_with : static_library('host-requests', 'host-requests.c',
-    include_directories : src_inc,
-    dependencies : basic),
-  dependencies : basic)
-
-# Other hosts, by ssh and D-Bus. May use basic and bus.
+# Connections to hosts, by ssh and D-Bus.
+remote_sources = files(
+  'host-call.c',
+  'host-client.c',
+  'host-connection.c',
+  'known-hosts.c',
+  'ssh-command.c',
+)
+remote_needs = [systemd, protocol]
 remote = declare_dependency(
-  link_with : static_library('remote',
-    'host-call.c', 'host-client.c', 'host-connection.c', 'known-hosts.c', 'ssh-command.c',
-    c_args : bus_args,
-    include_directories : src_inc,
-    dependencies : [bus, host_requests]),
-  dependencies : [bus, host_requests])
+  link_with : static_library('remote', remote_sources, c_args : bus_args, dependencies : remote_needs),
+  dependencies : remote_needs)

@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/untrusted-path.h"
-#include "bus/survey.h"
+#include "basic/untrusted-path.h"
 #include "deephaven/clients/endpoints.h"
+#include "protocol/survey.h"
 
 #define FILE_SIZE_MAX (1024U * 1024U)
 #define BLANKS " \t\r\n"

@@ -3,7 +3,7 @@
 
 /* A client folder, read as Deephaven's client reads it. */
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/json-util.h"
 #include "etcd/etcd-client.h"
 

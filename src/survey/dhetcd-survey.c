@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* dhetcd-survey: the main process of dhetcd-survey-PID.service. It reads a request (bus/survey.h) from its standard
+/* dhetcd-survey: the main process of dhetcd-survey-PID.service. It reads a request (protocol/survey.h) from its standard
  * input, and writes the answer to its standard output. It starts as root only to give each part to the right account:
  * this process opens no connection, and reads no file of another account. */
 
@@ -11,12 +11,12 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "bus/names.h"
-#include "bus/survey.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "deephaven/cnf/cluster-cnf.h"
 #include "parts.h"
-#include "remote/host-requests.h"
+#include "protocol/host-requests.h"
+#include "protocol/survey.h"
 #include "stay.h"
 
 #define ENTRIES_MAX 4096U

@@ -10,6 +10,6 @@ survey = declare_dependency(
   dependencies : survey_needs)
 executable('dhetcd-survey', 'dhetcd-survey.c', 'stay.c',
   include_directories : src_inc,
-  dependencies : [survey, host_requests],
+  dependencies : [survey, protocol],
   install : true,
   install_dir : libexec)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The TaskFunction of each part of a survey; bus/survey.h describes input and answer. */
+/* The TaskFunction of each part of a survey; protocol/survey.h describes input and answer. */
 
 #include "task.h"
 

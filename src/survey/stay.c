@@ -8,9 +8,9 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "basic/files/unix-socket.h"
 #include "basic/string-util.h"
-#include "bus/survey.h"
+#include "basic/unix-socket.h"
+#include "protocol/survey.h"
 
 /* systemd's timeout is for the first survey only. Where a later one hangs, as on a dead mount, SIGALRM ends it. */
 #define GRACE_SECONDS 5U

@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "bus/names.h"
-#include "bus/survey.h"
+#include "basic/names.h"
 #include "client-folder.h"
 #include "deephaven/clients/membership.h"
 #include "parts.h"
+#include "protocol/survey.h"
 
 typedef struct Try {
         const char *url;

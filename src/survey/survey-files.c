@@ -5,9 +5,9 @@
 #include <fnmatch.h>
 
 #include "basic/error.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/names.h"
 #include "basic/process.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/cnf/cnf-nodes.h"
 #include "deephaven/package-archive.h"

@@ -9,14 +9,14 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 
+#include "basic/certificates.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/tls/certificates.h"
-#include "bus/names.h"
-#include "bus/survey.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "etcd/etcd-client.h"
 #include "parts.h"
+#include "protocol/survey.h"
 
 #define PADDING_SIZE 16000U /* more than a jumbo frame, and less than a TLS record */
 #define MEASURE_USEC USEC_PER_SEC

@@ -14,8 +14,8 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "bus/survey.h"
+#include "basic/fs.h"
+#include "protocol/survey.h"
 
 #define ERROR_SIZE_MAX 400U
 #define WAIT_NSEC 2000000

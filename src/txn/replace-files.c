@@ -12,10 +12,10 @@
 #include <sys/random.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/replaceable.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/replaceable.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 #include "snapshot-internal.h"
 
 #define UNFINISHED ".dhetcd-new-" /* and a random number: a file or link that is about to be renamed into place */

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/text-diff.h"
 #include "snapshot-internal.h"

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 #include "snapshot-internal.h"
 
 #define INFO "info"

@@ -19,7 +19,7 @@
 
 #include <stdbool.h>
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/json-util.h"
 
 /* Takes a snapshot of `roots` (absolute, NULL-terminated). `note` (NULL or a short text, such as the unit's state as

@@ -11,9 +11,9 @@
 #include <sys/sendfile.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/xattr.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/xattr.h"
 
 #define TRIES_MAX 5U /* of a file that changes while it is read */
 #define ENTRIES_MAX 20000U

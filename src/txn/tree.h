@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <sys/stat.h>
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 
 typedef struct TreeEntry {
         char *path;                    /* absolute, as the host has it */

@@ -8,10 +8,10 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "basic/digest.h"
 #include "basic/error.h"
-#include "basic/files/digest.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/string-util.h"
 
 #define SUM_DIGITS 16U

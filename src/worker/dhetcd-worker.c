@@ -15,18 +15,18 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
-#include "bus/host-state.h"
 #include "election.h"
+#include "engine/probe.h"
+#include "engine/recover/job-recover.h"
+#include "engine/recover/lost-host.h"
+#include "engine/recover/revert.h"
+#include "engine/recover/takeover.h"
+#include "engine/window.h"
+#include "engine/work.h"
+#include "inspect/checks/check.h"
 #include "prove.h"
+#include "systemd/host-state.h"
 #include "terminal.h"
-#include "jobs/checks/check.h"
-#include "jobs/probe.h"
-#include "jobs/recover/job-recover.h"
-#include "jobs/recover/lost-host.h"
-#include "jobs/recover/revert.h"
-#include "jobs/recover/takeover.h"
-#include "jobs/window.h"
-#include "jobs/core/work.h"
 #include "txn/txn-failpoints.h"
 
 enum {

@@ -12,8 +12,8 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "jobs/cluster/cluster.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "engine/cluster/cluster.h"
 
 #define INTERVAL_NSEC 20000000
 #define REFUSALS_MAX 3U /* a member that is just stopping may fail in any way */

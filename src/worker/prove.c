@@ -15,13 +15,13 @@
 #include <sys/wait.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/process.h"
 #include "disk/backup/backup-file.h"
 #include "disk/restore-program.h"
+#include "engine/backup/proof.h"
 #include "etcd/etcd-client.h"
-#include "jobs/backup/proof.h"
 
 #define PEER_URL "http://127.0.0.1:2380"
 #define CLIENT_URL "https://127.0.0.1:2379"

@@ -19,7 +19,7 @@
 #include <sys/wait.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "hooks.h"
 #include "promise.h"

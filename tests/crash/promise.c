@@ -4,7 +4,7 @@
 
 #include <limits.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "hooks.h"
 #include "store.h"

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 #define BUFFERS 16U

@@ -4,9 +4,9 @@
 
 #include "fuzz.h"
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "dhetcdd/job.h"
-#include "jobs/core/work.h"
+#include "engine/work.h"
 
 /* What is read is written, and read again as the same. */
 static void check_job(const json_t *text) {

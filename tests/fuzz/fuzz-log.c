@@ -5,7 +5,7 @@
 
 #include "fuzz.h"
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/string-util.h"
 #include "dhetcdd/job-steps.h"
 #include "txn/txn-log.h"

@@ -4,7 +4,7 @@
 
 #include "fuzz.h"
 
-#include "jobs/checks/check.h"
+#include "inspect/checks/check.h"
 
 static void check_findings(const View *v, Moment moment) {
         _cleanup_(findings_done) Findings findings = {};

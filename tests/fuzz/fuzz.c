@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <limits.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 
 /* Freed memory is kept from use for a while; of the default, 256 MB, each page would have to be got anew. */
 const char *__asan_default_options(void);

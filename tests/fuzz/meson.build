@@ -15,12 +15,12 @@ if get_option('fuzz')
     'endpoints' : [[], disk, []],
     'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer']],
     'installer-output' : [[], disk, []],
-    'job' : [['../../src/dhetcdd/job.c'], jobs, []],
+    'job' : [['../../src/dhetcdd/job.c'], kinds, []],
     'known-hosts' : [[], remote, []],
     'last-words' : [[], remote, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], txn, []],
     'package' : [[], disk, []],
-    'survey' : [[], jobs, []],
+    'survey' : [[], kinds, []],
   }
   fuzz_all = []
   foreach name, parts : fuzz_targets

@@ -16,7 +16,7 @@ BROKEN = (("contrib/docs/limits.md", "[a](nowhere.md)", "the link to nowhere.md"
           ("contrib/man/dhetcdd.8.scd", "See RESCUE of *dhetcd*(1).", "the section RESCUE of dhetcd(1)"),
           ("contrib/man/dhetcdd.8.scd", "For more, see OTHER THINGS.", "the section OTHER THINGS"),
           ("contrib/man/dhetcd.1.scd", "See *demote* in *dhetcd-steps*(7).", "the step demote"),
-          ("src/jobs/window.c", 'const char *hint = "late; see: dhetcd hurry";', "the verb hurry"))
+          ("src/engine/window.c", 'const char *hint = "late; see: dhetcd hurry";', "the verb hurry"))
 
 
 class References(unittest.TestCase):

@@ -11,7 +11,7 @@
 #include "etcd-node.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 const char *etcd_bin, *etcdctl_bin;

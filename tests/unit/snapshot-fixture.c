@@ -8,7 +8,7 @@
 #include "snapshot-fixture.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 char dir[256], *store, *tree, *lone, *link_root, *absent;

@@ -5,7 +5,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
 #include "test-util.h"

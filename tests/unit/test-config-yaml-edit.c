@@ -8,7 +8,7 @@
 
 #include "config-yaml-page.h"
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "deephaven/yaml/config-yaml.h"
 

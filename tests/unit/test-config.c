@@ -3,7 +3,7 @@
 #include "test-util.h"
 
 #include "basic/config.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 static char dir[] = "/tmp/dhetcd-test-config-XXXXXX";

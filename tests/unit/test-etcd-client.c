@@ -16,12 +16,12 @@
 
 #include "etcd-node.h"
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "etcd/snapshot-sink.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "etcd/etcd-client.h"
+#include "etcd/snapshot-sink.h"
 
 #define EXIT_SKIP 77
 #define SEC USEC_PER_SEC

@@ -6,8 +6,8 @@
 
 #include "test-util.h"
 
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "basic/string-util.h"
 
 static char dir[] = "/tmp/test-fs-XXXXXX";

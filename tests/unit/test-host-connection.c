@@ -5,7 +5,7 @@
 
 #include "test-util.h"
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "remote/host-client.h"
 #include "remote/host-connection.h"

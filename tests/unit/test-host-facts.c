@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "bus/host-facts.h"
+#include "protocol/host-facts.h"
 #include "test-util.h"
 
 static HostFacts parse(const char *text) {

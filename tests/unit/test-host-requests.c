@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "remote/host-requests.h"
+#include "protocol/host-requests.h"
 #include "test-util.h"
 
 static json_t *parse(const char *text) {

@@ -4,7 +4,7 @@
 
 #include <sys/stat.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "dhetcdd/metrics.h"
 

@@ -11,9 +11,9 @@
 
 #include "test-util.h"
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "deephaven/clients/membership.h"
 #include "deephaven/package.h"

@@ -3,7 +3,7 @@
 /* A job's log names its steps, so today's plans must make sense of the logs of earlier releases. */
 
 #include "basic/string-util.h"
-#include "jobs/core/plan.h"
+#include "engine/plan.h"
 #include "test-util.h"
 
 #define STEPS(...) ((const char *const[]){ __VA_ARGS__, NULL })

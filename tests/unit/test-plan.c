@@ -2,12 +2,12 @@
 
 /* The plan of a node addition: its steps in order, its hosts from the member list, and what it will take. */
 
-#include "basic/files/fs.h"
-#include "jobs/forecast.h"
-#include "jobs/preflight/preflight.h"
-#include "jobs/core/hosts.h"
-#include "jobs/steps/steps.h"
-#include "jobs/window.h"
+#include "basic/fs.h"
+#include "engine/forecast.h"
+#include "engine/hosts.h"
+#include "engine/steps/steps.h"
+#include "engine/window.h"
+#include "kinds/add/preflight.h"
 #include "test-util.h"
 
 #define GIB ((uint64_t) 1 << 30)

@@ -3,7 +3,7 @@
 #include "test-util.h"
 
 /* What is tested is not seen from outside. */
-#include "bus/polkit.c"
+#include "systemd/polkit.c"
 
 /* One user who asks and asks keeps nobody else waiting, and all of them together are not many. */
 static void test_limits(void **state) {

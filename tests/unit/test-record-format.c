@@ -2,8 +2,8 @@
 
 /* Every kind of stored record has a format version; one without it is read, a newer or invalid one is refused. */
 
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "disk/add-timer.h"
 #include "test-util.h"
 #include "txn/snapshot.h"

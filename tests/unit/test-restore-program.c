@@ -2,7 +2,7 @@
 
 /* Which program is chosen, among scripts that print versions. test_rescue.RescueProgram of the lab has real ones. */
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/restore-program.h"
 #include "test-util.h"

@@ -2,11 +2,11 @@
 
 /* A change of members that etcd has not answered may take effect for longer where elections take longer. */
 
-#include "basic/files/fs.h"
-#include "jobs/cluster/cluster.h"
-#include "jobs/core/roster-file.h"
-#include "jobs/core/work.h"
-#include "jobs/view/gather.h"
+#include "basic/fs.h"
+#include "engine/cluster/cluster.h"
+#include "engine/roster-file.h"
+#include "engine/work.h"
+#include "inspect/gather.h"
 #include "test-util.h"
 
 static Work *make_work(const char *dir) {

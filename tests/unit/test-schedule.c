@@ -2,7 +2,7 @@
 
 #include <time.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "disk/add-timer.h"

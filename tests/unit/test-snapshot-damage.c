@@ -7,7 +7,7 @@
 
 #include "snapshot-fixture.h"
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 /* In place, as a disk does it. */

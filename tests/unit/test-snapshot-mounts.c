@@ -10,7 +10,7 @@
 #include "snapshot-fixture.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 /* Mounts of our own; false where we may not. */

@@ -13,7 +13,7 @@
 #include "snapshot-fixture.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 static void test_take(void **state) {

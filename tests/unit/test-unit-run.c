@@ -8,10 +8,10 @@
 
 #include "test-util.h"
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/unit-properties.h"
-#include "bus/unit-run.h"
+#include "systemd/unit-properties.h"
+#include "systemd/unit-run.h"
 
 #define UNIT "dh-etcd.service"
 #define OUR_JOB SYSTEMD_PATH "/job/7"

@@ -7,7 +7,7 @@
 #include "test-util.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "deephaven/unpacked.h"
 

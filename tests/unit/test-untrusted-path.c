@@ -9,9 +9,9 @@
 #include "test-util.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/untrusted-path.h"
 #include "deephaven/authorities.h"
 #include "disk/data-directory.h"
 #include "disk/data-owner.h"

@@ -3,7 +3,7 @@
 
 /* A view for tests, described in JSON with single quotes: a healthy cluster, in which things are then made wrong. */
 
-#include "jobs/checks/check.h"
+#include "inspect/checks/check.h"
 
 #define NOW INT64_C(1750000000000000)
 #define LIST "etcd-1=https://10.0.0.1:2380,etcd-2=https://10.0.0.2:2380"

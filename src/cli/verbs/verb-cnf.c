@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/text-diff.h"
 #include "cli/cli.h"

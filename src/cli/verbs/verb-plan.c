@@ -2,12 +2,12 @@
 
 /* dhetcd plan, dhetcd check: what a job would do, or why it would be refused. Nothing is changed. */
 
-#include "backup/backup-verbs.h"
-#include "basic/job-kind.h"
+#include "backup-verbs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "protocol/job-kind.h"
 #include "verb-cluster.h"
 #include "verb-plan.h"
 

@@ -12,7 +12,7 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
-#include "cli/nodes/rehearsal.h"
+#include "cli/rehearsal.h"
 #include "cli/table.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"

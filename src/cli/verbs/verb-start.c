@@ -2,11 +2,11 @@
 
 /* The verbs that ask for a job, then stay with it. */
 
-#include "basic/job-kind.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
-#include "cli/v0/v0.h"
+#include "cli/v0.h"
+#include "protocol/job-kind.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
 

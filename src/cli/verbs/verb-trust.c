@@ -11,7 +11,7 @@
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/event.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/process.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"

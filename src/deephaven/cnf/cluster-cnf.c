@@ -7,8 +7,8 @@
 #include <strings.h>
 
 #include "basic/error.h"
-#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 #define LINES_MAX 5000U
 #define FINDINGS_MAX 100U

@@ -5,8 +5,8 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/untrusted-path.h"
 
 #define NEIGHBOURS_MAX 64U
 #define NEIGHBOUR_SIZE_MAX 65536U /* not the bundle of the whole system */

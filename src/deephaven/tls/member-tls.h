@@ -4,8 +4,8 @@
 /* The certificates that a member has in its own files. This is the only source of trust besides root's files: a client
  * folder belongs to another account. */
 
+#include "basic/certificates.h"
 #include "basic/json-util.h"
-#include "basic/tls/certificates.h"
 #include "deephaven/yaml/config-yaml.h"
 
 typedef struct PortTls {

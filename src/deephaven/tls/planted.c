@@ -8,8 +8,8 @@
 #include <openssl/pem.h>
 #include <sys/stat.h>
 
-#include "basic/files/digest.h"
-#include "basic/files/fs.h"
+#include "basic/digest.h"
+#include "basic/fs.h"
 
 #define LINKED_FILES_MAX 256U
 

@@ -6,7 +6,7 @@
  * Each certificate that dhetcd adds has the line TRUST_MARK before it, and only such a one is ever dropped. The mark is
  * in the file, so it travels with the package, and a rollback restores it with the certificate. */
 
-#include "basic/tls/certificates.h"
+#include "basic/certificates.h"
 
 #define TRUST_MARK "# Added by dhetcd, which removes it when no etcd member needs it.\n"
 

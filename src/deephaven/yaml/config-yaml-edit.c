@@ -6,9 +6,9 @@
 #include "config-yaml.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 #include "config-yaml-document.h"
 
 typedef struct Text {

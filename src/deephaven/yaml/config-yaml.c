@@ -6,8 +6,8 @@
 #include "config-yaml.h"
 
 #include "basic/error.h"
-#include "basic/files/untrusted-path.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 #include "config-yaml-document.h"
 
 #define CLUSTER_ENTRIES_MAX 64U

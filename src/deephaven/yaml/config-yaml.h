@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 #include "basic/cleanup.h"
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/json-util.h"
 
 #define CONFIG_YAML_SIZE_MAX (1024U * 1024U)

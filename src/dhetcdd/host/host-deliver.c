@@ -2,10 +2,10 @@
 
 /* Deliver: the configuration package, or a backup part by part, kept for root alone. */
 
-#include "basic/files/fs.h"
-#include "host-operation.h"
+#include "basic/fs.h"
 #include "disk/backup/backup-file.h"
-#include "host/request.h"
+#include "host-operation.h"
+#include "protocol/method-files.h"
 #include <fcntl.h>
 #include <sys/stat.h>
 

@@ -7,10 +7,10 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/job-kind.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
-#include "host/request.h"
+#include "protocol/job-kind.h"
+#include "protocol/method-files.h"
 
 #define USEC_PER_DAY (86400 * USEC_PER_SEC)
 

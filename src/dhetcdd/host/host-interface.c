@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The interface org.dhetcd1.Host: all that is declared in remote/host-methods.h. */
+/* The interface org.dhetcd1.Host: all that is declared in protocol/host-methods.h. */
 
-#include "bus/vtable.h"
 #include "host-operation.h"
+#include "systemd/vtable.h"
 
 #define OPERATIONS_MAX 128U
 

@@ -6,8 +6,8 @@
 #include <time.h>
 
 #include "basic/config.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "host-operation.h"
 
 #define FORMER_LOCK "former-lock.json"

@@ -6,7 +6,7 @@
 #include <stdarg.h>
 #include <sys/wait.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "disk/own-address.h"
 
 #define REQUEST_SIZE_MAX (1024U * 1024U)

@@ -8,20 +8,20 @@
  * Life: polkit → host_operation_new() reads the request → host_operation_start(): lock, then the method's function, or
  * its process → host_operation_end(). */
 
+#include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/event.h"
 #include "basic/failpoint.h"
-#include "basic/files/digest.h"
-#include "basic/job-kind.h"
 #include "basic/json-util.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/polkit.h"
 #include "disk/lock-file.h"
 #include "host-history.h"
 #include "host.h"
-#include "remote/host-methods.h"
-#include "remote/host-requests.h"
+#include "protocol/host-methods.h"
+#include "protocol/host-requests.h"
+#include "protocol/job-kind.h"
+#include "systemd/polkit.h"
 
 #define HOST_FAILPOINT(op, point) FAILPOINT("host", (op)->method->name, point)
 
@@ -32,7 +32,7 @@ typedef struct HostOperation HostOperation;
 typedef struct HostMethod {
         const char *name;
         int (*run)(HostOperation *op) _must_check_; /* may set op->answer; NULL: a process */
-        unsigned flags;                             /* remote/host-methods.h */
+        unsigned flags;                             /* protocol/host-methods.h */
 } HostMethod;
 
 struct HostService {

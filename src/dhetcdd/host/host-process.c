@@ -7,10 +7,10 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "basic/process.h"
 #include "host-operation.h"
-#include "host/request.h"
+#include "protocol/method-files.h"
 
 #define GRACE (90 * USEC_PER_SEC) /* the child has deadlines of its own, and must never need this */
 

@@ -5,10 +5,10 @@
  * job_queue_prunable(). */
 
 #include "basic/config.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 #include "host-history.h"
 #include "host-operation.h"
-#include "host/request.h"
+#include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
 #define FORGOTTEN DHETCD_HOST_DIR "/forgotten" /* no job has this ID, so nobody lists it */

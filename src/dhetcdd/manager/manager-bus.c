@@ -4,13 +4,13 @@
  * twice, so nothing before the question has a side effect, and nothing found before it is kept over it. */
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/vtable.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/other-jobs.h"
 #include "dhetcdd/v0/v0.h"
 #include "manager-internal.h"
+#include "systemd/vtable.h"
 
 int manager_reply_json(sd_bus_message *message, const json_t *v) {
         _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;

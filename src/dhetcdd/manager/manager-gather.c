@@ -6,10 +6,10 @@
  * were started. */
 
 #include "basic/error.h"
-#include "basic/names/node-name.h"
-#include "bus/names.h"
-#include "bus/unit-run.h"
+#include "basic/names.h"
+#include "basic/node-name.h"
 #include "manager-internal.h"
+#include "systemd/unit-run.h"
 
 #define GATHER_USEC USEC_PER_SEC
 #define AGAIN_USEC (250 * USEC_PER_MSEC)

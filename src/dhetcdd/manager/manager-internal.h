@@ -21,9 +21,9 @@
 #include "basic/config.h"
 #include "basic/event.h"
 #include "basic/string-util.h"
-#include "bus/polkit.h"
 #include "dhetcdd/job-queue.h"
 #include "manager.h"
+#include "systemd/polkit.h"
 
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
 

@@ -4,9 +4,9 @@
  * change in the next turn of the event loop. */
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
-#include "bus/names.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "manager-internal.h"
 
 static const struct {

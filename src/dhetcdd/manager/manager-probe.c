@@ -5,15 +5,15 @@
  * it writes its answer, one line of JSON, to a file. */
 
 #include "basic/error.h"
-#include "basic/names/node-name.h"
-#include "basic/files/fs.h"
-#include "bus/names.h"
-#include "bus/signal-sender.h"
-#include "bus/unit-run.h"
-#include "bus/units/unit-failure.h"
-#include "bus/units/unit-io.h"
-#include "manager-internal.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "basic/node-name.h"
 #include "dhetcdd/v0/v0.h"
+#include "manager-internal.h"
+#include "systemd/signal-sender.h"
+#include "systemd/unit-failure.h"
+#include "systemd/unit-io.h"
+#include "systemd/unit-run.h"
 
 #define PROBES_MAX 4U
 #define ANSWER_SIZE_MAX ((size_t) 1024 * 1024)

@@ -5,10 +5,10 @@
  */
 
 #include "basic/error.h"
-#include "basic/names/node-name.h"
+#include "basic/names.h"
+#include "basic/node-name.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "bus/names.h"
 #include "dhetcdd/v0/v0.h"
 #include "disk/own-address.h"
 #include "manager-internal.h"

@@ -4,8 +4,8 @@
  * preflight, which reports the plan. A stuck job may lock the host: then it must be named, and ends with the rescue. */
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "disk/lock-file.h"
 #include "disk/own-address.h"
 #include "manager-internal.h"

@@ -7,14 +7,14 @@
  * ExecStopPost= included, is the transaction's log read, and the log alone decides what comes next. */
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/signal-sender.h"
-#include "bus/unit-run.h"
-#include "bus/unit-state.h"
-#include "bus/units/unit-failure.h"
 #include "manager-internal.h"
+#include "systemd/signal-sender.h"
+#include "systemd/unit-failure.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
 
 #define POLL_USEC (20 * USEC_PER_SEC) /* should a signal ever be lost */
 #define START_USEC (20 * USEC_PER_SEC)

@@ -5,7 +5,7 @@
  * was never begun stands nowhere else: it is written again until it is on disk. */
 
 #include "basic/error.h"
-#include "bus/names.h"
+#include "basic/names.h"
 #include "dhetcdd/metrics.h"
 #include "manager-internal.h"
 

@@ -4,14 +4,14 @@
  * sets and removes, and which asks for a job at its date, as anybody would (dhetcd-scheduled@.service). */
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "bus/names.h"
 #include "dhetcdd/v0/v0.h"
 #include "disk/add-timer.h"
 #include "manager-internal.h"
-#include "remote/host-methods.h"
-#include "remote/host-requests.h"
+#include "protocol/host-methods.h"
+#include "protocol/host-requests.h"
 
 #define SET_TIMEOUT (120 * USEC_PER_SEC)
 

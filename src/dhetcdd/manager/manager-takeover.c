@@ -4,10 +4,10 @@
  * plan. Whether the other host is really unreachable the worker finds out, before it does anything. */
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "dhetcdd/host/host-history.h"
 #include "disk/lock-file.h"
 #include "manager-internal.h"

@@ -4,11 +4,11 @@
 
 #include <inttypes.h>
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/unit-properties.h"
-#include "bus/units/unit-io.h"
 #include "manager-internal.h"
+#include "systemd/unit-io.h"
+#include "systemd/unit-properties.h"
 
 #define STOP_TIMEOUT_USEC (20 * 60 * USEC_PER_SEC) /* a whole rollback, with restarts of members, fits into it */
 

@@ -5,10 +5,10 @@
 #include <dirent.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "bus/names.h"
 #include "dhetcdd/job-steps.h"
 #include "dhetcdd/v0/v0.h"
 #include "disk/lock-file.h"

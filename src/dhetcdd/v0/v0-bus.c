@@ -7,10 +7,10 @@
 
 #include <assert.h>
 
-#include "basic/files/json-file.h"
-#include "bus/names.h"
-#include "bus/vtable.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "dhetcdd/manager/manager-internal.h"
+#include "systemd/vtable.h"
 
 #define INSTALLS_DIR DHETCD_STATE_DIR "/installs"
 

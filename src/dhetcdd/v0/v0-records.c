@@ -6,9 +6,9 @@
 #include "v0.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
-#include "bus/names.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "dhetcdd/job-steps.h"
 #include "dhetcdd/job-view.h"
 #include "disk/add-timer.h"

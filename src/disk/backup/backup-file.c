@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
 #include "deephaven/package.h"
 
 #define TOP "dhetcd-backup/"

@@ -13,7 +13,7 @@
 
 #include <stdint.h>
 
-#include "basic/files/digest.h"
+#include "basic/digest.h"
 #include "basic/json-util.h"
 
 #define BACKUP_SNAPSHOT "etcd.snapshot"

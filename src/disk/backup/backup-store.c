@@ -6,10 +6,10 @@
 
 #include "backup-file.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
-#include "basic/files/untrusted-path.h"
-#include "bus/names.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
+#include "basic/untrusted-path.h"
 
 #define PROVED "backup-proved"
 #define DAMAGED "backup-damaged"

@@ -6,8 +6,8 @@
 
 #include <stdint.h>
 
-#include "basic/job-kind.h"
 #include "basic/json-util.h"
+#include "protocol/job-kind.h"
 
 typedef struct StoredBackup {
         char job[JOB_ID_DIGITS + 1];

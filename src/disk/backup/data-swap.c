@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 #include "disk/data-fill.h"
 
 #define MEMBER "member"

@@ -3,8 +3,8 @@
 #include "client-edit.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "bus/names.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "client-folder.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/clients/package-update.h"

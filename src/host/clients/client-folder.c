@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
-#include "bus/names.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "basic/untrusted-path.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/tls/package-tls.h"
 #include "deephaven/yaml/config-yaml.h"

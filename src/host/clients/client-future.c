@@ -5,11 +5,11 @@
 #include <glob.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "disk/roots.h"
-#include "host/request.h"
+#include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
 /* It has passwords, and goes with the package. */

@@ -5,7 +5,7 @@
 #include <limits.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
 
 void kept_clients_done(KeptClients *kept) {
         for (size_t i = 0; i < kept->n; i++) {

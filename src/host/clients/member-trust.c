@@ -3,8 +3,8 @@
 #include "member-trust.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "bus/names.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 
 static int read_config(const Stage *s, ConfigYaml **ret, char **reterr) {
         _cleanup_free_ char *path = NULL;

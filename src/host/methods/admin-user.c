@@ -10,9 +10,9 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 #include "deephaven/vendor-scripts.h"
 #include "disk/data-path.h"
 #include "host/command.h"

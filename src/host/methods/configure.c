@@ -6,7 +6,7 @@
 #include "host/clients/client-edit.h"
 #include "host/clients/member-trust.h"
 #include "host/edit-config.h"
-#include "host/restore/restore.h"
+#include "host/restore.h"
 
 static int configure(const Call *c, const Stage *s, char **reterr) {
         const ConfigureRequest *q = &c->request.configure;

@@ -6,14 +6,14 @@
 #include <unistd.h>
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/unit-state.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
 #include "host/unit-files.h"
+#include "systemd/unit-state.h"
 
 #define SCRIPT "enable"
 #define EXIT_SECONDS 2U

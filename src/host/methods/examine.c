@@ -6,19 +6,19 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
-#include "basic/files/fs.h"
-#include "basic/files/json-file.h"
-#include "basic/files/untrusted-path.h"
-#include "basic/job-kind.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/host-facts.h"
-#include "bus/journal.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
+#include "deephaven/authorities.h"
+#include "deephaven/yaml/config-yaml.h"
 #include "disk/backup/backup-store.h"
 #include "disk/data-owner.h"
 #include "host/method.h"
-#include "deephaven/authorities.h"
-#include "deephaven/yaml/config-yaml.h"
+#include "protocol/host-facts.h"
+#include "protocol/job-kind.h"
+#include "systemd/journal.h"
 
 #define JOURNAL_LINES 300U
 #define JOURNAL_USEC (24 * 3600 * USEC_PER_SEC)

@@ -6,17 +6,17 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "host/edit-config.h"
-#include "host/request.h"
-#include "host/scripts/script.h"
 #include "deephaven/clients/package-update.h"
+#include "deephaven/package.h"
 #include "deephaven/tls/planted.h"
 #include "host/clients/client-edit.h"
 #include "host/clients/client-future.h"
-#include "deephaven/package.h"
+#include "host/edit-config.h"
+#include "host/scripts/script.h"
+#include "protocol/method-files.h"
 
 #define SERVERS_MAX 64U
 

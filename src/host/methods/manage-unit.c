@@ -8,16 +8,16 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/journal.h"
-#include "bus/names.h"
-#include "bus/unit-properties.h"
-#include "bus/unit-run.h"
-#include "bus/unit-state.h"
-#include "bus/units/unit-failure.h"
 #include "host/stop.h"
 #include "host/unit-files.h"
+#include "systemd/journal.h"
+#include "systemd/unit-failure.h"
+#include "systemd/unit-properties.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
 
 #define UNIT_DIR "/etc/systemd/system"
 #define ELECTION_UNIT "dhetcd-etcd-election.service"

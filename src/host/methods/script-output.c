@@ -6,12 +6,12 @@
 #include <time.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/journal.h"
-#include "bus/names.h"
 #include "host/method.h"
-#include "host/request.h"
+#include "protocol/method-files.h"
+#include "systemd/journal.h"
 
 #define LINES_MAX 499U /* and one line for what is left out */
 #define LATE_LINES_NSEC 50000000

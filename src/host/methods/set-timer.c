@@ -7,11 +7,11 @@
 #include <sys/file.h>
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/unit-run.h"
 #include "disk/add-timer.h"
 #include "host/method.h"
+#include "systemd/unit-run.h"
 
 #define UNIT_TIMEOUT (30 * USEC_PER_SEC)
 #define TRY "try: systemd-analyze calendar '%s'"

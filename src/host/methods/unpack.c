@@ -5,19 +5,19 @@
  * what this cluster has of its own. */
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "deephaven/package.h"
+#include "deephaven/unpacked.h"
+#include "deephaven/yaml/config-yaml.h"
 #include "host/clients/client-future.h"
 #include "host/clients/client-keep.h"
 #include "host/clients/member-trust.h"
 #include "host/edit-config.h"
-#include "host/request.h"
 #include "host/scripts/script.h"
-#include "host/settings/settings.h"
-#include "deephaven/package.h"
-#include "deephaven/unpacked.h"
-#include "deephaven/yaml/config-yaml.h"
+#include "host/settings.h"
+#include "protocol/method-files.h"
 
 static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, char **reterr) {
         _cleanup_free_ char *package = call_package_path(c);

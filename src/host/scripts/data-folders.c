@@ -5,8 +5,8 @@
 #include <glob.h>
 #include <sys/stat.h>
 
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
 
 #define FOLDERS_MAX 64U
 #define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-/"

@@ -7,13 +7,13 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
-#include "basic/files/untrusted-path.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
+#include "basic/untrusted-path.h"
 #include "disk/data-path.h"
 #include "disk/roots.h"
-#include "host/request.h"
+#include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
 #define NOTE "elsewhere"

@@ -6,7 +6,7 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
-#include "bus/journal.h"
+#include "systemd/journal.h"
 
 #define READ_ONLY "Read-only file system"
 #define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"

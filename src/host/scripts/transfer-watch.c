@@ -3,13 +3,13 @@
 #include "transfer-watch.h"
 
 #include "basic/error.h"
-#include "basic/files/fs.h"
+#include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
-#include "bus/names.h"
-#include "bus/unit-run.h"
-#include "bus/unit-state.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
 
 #define DROP_IN_FOLDER "/run/systemd/system/" DH_ETCD_UNIT ".d"
 #define ORDINARY_START_USEC (10 * USEC_PER_SEC)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What a job may be, as src/basic/job-kind.h has it: the points of each, what leads there, and what must hold then.
+"""What a job may be, as src/protocol/job-kind.h has it: the points of each, what leads there, and what must hold then.
 "KIND:" before a point tells whose it is; without it, it is an addition's."""
 
 import time

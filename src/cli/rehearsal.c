@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "rehearsal.h"
+
+#include <signal.h>
+
+#include "basic/string-util.h"
+#include "cli.h"
+#include "follow.h"
+#include "protocol/job-kind.h"
+
+int rehearse_now(char **nodes) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_json_ json_t *options = json_copy(args.options);
+        const Args of_schedule = args;
+        sigset_t signals;
+        int k;
+
+        password_agent_open();
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+
+        /* The window and the retries are those of the night, and the JSON is that of the schedule. */
+        (void) json_object_del(options, "retry");
+        args.options = options;
+        args.until = NULL;
+        args.quiet = args.quiet || args.json != JSON_OFF;
+        args.json = JSON_OFF;
+        (void) sigprocmask(SIG_SETMASK, NULL, &signals);
+        k = start_job(bus, job_traits(JOB_REHEARSE)->name, nodes);
+        (void) sigprocmask(SIG_SETMASK, &signals, NULL);
+        args = of_schedule;
+
+        if (k != EXIT_DONE)
+                fprintf(stderr, "dhetcd: Nothing was scheduled.\n");
+        return k;
+}
+
+static bool has_all(const json_t *job, char *const *nodes) {
+        STRV_FOREACH (node, nodes)
+                if (!json_has_string(json_object_get(job, "nodes"), *node))
+                        return false;
+        return true;
+}
+
+json_t *last_rehearsal(char *const *nodes) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_json_ json_t *jobs = NULL;
+        json_t *job, *newest = NULL;
+        size_t i;
+
+        if (client_open(&bus) != EXIT_DONE || client_list_jobs(bus, &jobs) != EXIT_DONE)
+                return NULL;
+
+        json_array_foreach (jobs, i, job)
+                if (job_kind_from_string(json_get_string(job, "kind")) == JOB_REHEARSE && has_all(job, nodes) &&
+                    json_get_integer(job, "ended_usec", 0) > json_get_integer(newest, "ended_usec", 0))
+                        newest = job;
+        if (!newest)
+                return NULL;
+
+        return json_pack("{ss? ss? sI}", "job", json_get_string(newest, "job"), "state",
+                         json_get_string(newest, "state"), "ended_usec", json_get_integer(newest, "ended_usec", 0));
+}
+
+void print_rehearsal(const json_t *rehearsal, char *const *nodes) {
+        _cleanup_free_ char *when = time_to_string((uint64_t) json_get_integer(rehearsal, "ended_usec", 0), TIME_DAY),
+                            *list = strv_join(nodes, " ");
+        const char *job = json_get_string(rehearsal, "job");
+
+        if (!job_id_is_valid(job))
+                fprintf(stderr,
+                        "This addition was not rehearsed. To try it now, without any change: dhetcd rehearse %s%s\n",
+                        json_object_get(args.options, "move-data-aside") ? "--move-data-aside " : "", list ?: "NODE");
+        else if (streq(json_get_string(rehearsal, "state"), "succeeded"))
+                fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
+        else
+                fprintf(stderr, "Last rehearsed: %s, without success; see: dhetcd show %s\n", when ?: "?", job);
+}

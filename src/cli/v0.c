@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "v0.h"
+
+#include "basic/string-util.h"
+#include "cli.h"
+
+const char *v0_verb(const char *word) {
+        return streq(word, "settle") ? "recover" : word;
+}
+
+const char *v0_replacement(const char *verb, const char *option) {
+        if (streq(verb, "install") && streq(option, "list"))
+                return "Runs of the installer are jobs; see: dhetcd list";
+        return NULL;
+}
+
+bool v0_adds_one_by_one(char **nodes) {
+        return streq(json_get_string(args.options, "policy"), "keep") && strv_length(nodes) > 1 && args.block &&
+               args.json == JSON_OFF && !args.until && !json_object_get(args.options, "require-odd");
+}
+
+int v0_add_one_by_one(char **nodes, int (*start)(const char *kind, char **nodes)) {
+        for (size_t i = 0; nodes[i]; i++) {
+                int k = args.canceled ? EXIT_FAILED : start("add", (char *[]){ nodes[i], NULL });
+
+                if (k == EXIT_DONE)
+                        continue;
+                for (size_t added = 0; added < i; added++)
+                        fprintf(stderr, "dhetcd: %s was added, and stays a member (--policy=keep).\n", nodes[added]);
+                return k;
+        }
+        return EXIT_DONE;
+}

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "configuration.h"
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/untrusted-path.h"
+#include "deephaven/cnf/cluster-cnf.h"
+#include "deephaven/package.h"
+#include "disk/roots.h"
+#include "proof.h"
+#include "txn/snapshot.h"
+
+static json_t *list_members(const Work *w) {
+        json_t *members = json_array();
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_member(h))
+                        (void) json_array_append_new(members, json_pack("{ss ss* ss* ss*}", "address", h->address,
+                                                                        "name", h->name, "peer_url", h->peer_url,
+                                                                        "client_url", h->client_url));
+        return members;
+}
+
+/* The vendor's cluster ID is the last part of what the link "latest" leads to. */
+static json_t *read_cluster_id(const Work *w) {
+        _cleanup_free_ char *real = w->roster.cluster_id ? NULL : realpath(DH_ETCD_LATEST, NULL);
+
+        return real ? json_string(strrchr(real, '/') + 1) : json_string(w->roster.cluster_id);
+}
+
+/* A host without a member has no settings. Nor has one whose settings name a file that cannot be read. */
+static json_t *read_settings(Work *w) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        json_t *settings = NULL;
+
+        if (host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own) < 0 ||
+            host_settings(own, w->job, CALL_TIMEOUT, &settings, NULL) < 0)
+                return NULL;
+        return settings;
+}
+
+/* The files belong to other accounts. They are copied to where only root can reach them, and archived from there. */
+static int copy_files(const char *to, char **reterr) {
+        _cleanup_strv_ char **roots = NULL;
+        _cleanup_free_ char *cnf = NULL;
+        int r;
+
+        r = host_roots(&roots, reterr);
+        if (r < 0)
+                return r;
+        if (untrusted_path_resolve(CNF_INSTALLED, &cnf, NULL) >= 0 && !strv_covers(roots, cnf) &&
+            strv_append(&roots, cnf) < 0)
+                return -ENOMEM;
+
+        r = remove_tree(to);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", to, strerror(-r));
+        r = mkdir_durable(to, 0700);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be created: %s", to, strerror(-r));
+        return snapshot_copy_now(roots, to, reterr);
+}
+
+static int write_archive(const char *path, const json_t *manifest, const char *copies, char **reterr) {
+        _cleanup_free_ char *package = NULL;
+        size_t size = 0;
+        int r;
+
+        r = copy_files(copies, reterr);
+        if (r < 0)
+                return r;
+
+        (void) (untrusted_path_read(DH_PACKAGE, PACKAGE_SIZE_MAX, &package, &size, NULL) < 0); /* then it has none */
+        r = backup_write_configuration(path, manifest, size > 0 ? package : NULL, size, copies, reterr);
+        if (package)
+                explicit_bzero(package, size);
+        return r;
+}
+
+int configuration_save(Work *w, const char *folder, const EtcdSnapshot *snapshot, uint64_t etcd_cluster_id,
+                       char **reterr) {
+        _cleanup_free_ char *path = format("%s/" BACKUP_CONFIGURATION, folder), *copies = format("%s/copies", w->dir);
+        _cleanup_json_ json_t *manifest = NULL;
+        int r;
+
+        manifest = json_pack("{ss sI ss so* so so so so*}", "dhetcd", DHETCD_VERSION, "usec", (json_int_t) now_real(),
+                             "sha256", snapshot->sha256, "cluster_id", read_cluster_id(w), "etcd_cluster_id",
+                             json_sprintf("%" PRIx64, etcd_cluster_id), "members", list_members(w), "clients",
+                             client_logins_read(), "settings", read_settings(w));
+        if (!path || !copies || !manifest)
+                return -ENOMEM;
+
+        r = write_archive(path, manifest, copies, reterr);
+        (void) (remove_tree(copies) < 0);
+        return r;
+}

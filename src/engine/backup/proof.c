@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "proof.h"
+
+#include <inttypes.h>
+#include <systemd/sd-event.h>
+#include <systemd/sd-login.h>
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/untrusted-path.h"
+#include "disk/backup/backup-store.h"
+#include "systemd/unit-properties.h"
+#include "systemd/unit-run.h"
+
+#define FOLDERS_MAX 256U
+#define SECRET_SIZE_MAX 4096U
+#define ROOT_FOLDER "root"
+#define UNIT_GRACE (30 * USEC_PER_SEC)
+
+const char *backup_time(uint64_t usec, char ret[static 64]) {
+        time_t seconds = (time_t) (usec / USEC_PER_SEC);
+        struct tm tm;
+
+        if (!localtime_r(&seconds, &tm) || strftime(ret, 64, "%F %T %Z", &tm) == 0)
+                return "an unknown time";
+        return ret;
+}
+
+/* Only a worker that runs a job may write. */
+static void mark_backup(const Work *w, const char *name, int result) {
+        if (w->transaction && job_id_is_valid(name) && (result >= 0 || result == -EBADMSG || result == -EREMOTEIO))
+                (void) (backup_store_mark(DHETCD_JOBS_DIR, name, result >= 0) < 0);
+}
+
+int proof_open_backup(Work *w, const char *name, char **reterr) {
+        _cleanup_free_ char *path =
+                *name == '/' ? strdup(name) : format("%s/%s/" BACKUP_SNAPSHOT, DHETCD_JOBS_DIR, name);
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        if (*name != '/' && path_exists(path) <= 0)
+                return fail(reterr, -ENOENT,
+                            "job %s has no backup on this host, and a backup stays on the host that made it; see: "
+                            "dhetcd backup --list",
+                            name);
+
+        w->backup = backup_free(w->backup);
+        r = backup_open(path, &w->backup, reterr);
+        if (r < 0)
+                mark_backup(w, name, r);
+        return r;
+}
+
+/* ---- the logins ---- */
+
+static json_t *read_line(const char *folder, const char *name) {
+        _cleanup_free_ char *path = format("%s/%s/%s", DH_CLIENT_DIR, folder, name), *text = NULL;
+        json_t *line;
+        size_t size;
+
+        if (!path || untrusted_path_read(path, SECRET_SIZE_MAX, &text, &size, NULL) < 0)
+                return NULL;
+
+        line = json_stringn(text, strcspn(text, "\r\n"));
+        explicit_bzero(text, size);
+        return line;
+}
+
+json_t *client_logins_read(void) {
+        _cleanup_(closedirp) DIR *d = opendir(DH_CLIENT_DIR);
+        json_t *logins = json_object();
+        const struct dirent *e;
+
+        /* A folder without both files, or whose name or content is no text, is left out. */
+        while (d && json_object_size(logins) < FOLDERS_MAX && (e = readdir(d)))
+                if (e->d_name[0] != '.')
+                        (void) json_object_set_new(logins, e->d_name,
+                                                   json_pack("{so so}", "user", read_line(e->d_name, "user"),
+                                                             "password", read_line(e->d_name, "password")));
+        return logins;
+}
+
+static bool is_same_login(const json_t *a, const json_t *b) {
+        return streq(json_get_string(a, "user"), json_get_string(b, "user")) &&
+               streq(json_get_string(a, "password"), json_get_string(b, "password"));
+}
+
+/* Returns the place of a login in the list, or the list's size. */
+static size_t find_login(const json_t *list, const json_t *login) {
+        size_t i = 0;
+
+        while (i < json_array_size(list) && !is_same_login(json_array_get(list, i), login))
+                i++;
+        return i;
+}
+
+/* Each distinct user and password is tried once. */
+static int list_logins(json_t *list, json_t *folders) {
+        const char *folder;
+        json_t *login;
+
+        json_object_foreach (folders, folder, login) {
+                size_t i = find_login(list, login);
+
+                if (!json_get_string(login, "user") || !json_get_string(login, "password") || i >= 2 * FOLDERS_MAX)
+                        continue;
+                if (i == json_array_size(list) && json_array_append_new(list, json_copy(login)) < 0)
+                        return -ENOMEM;
+                if (streq(folder, ROOT_FOLDER) &&
+                    json_object_set_new(json_array_get(list, i), "reads", json_true()) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+static int sort_logins(Backup *b, json_t *present, const json_t *list, const json_t *works) {
+        const char *folder;
+        json_t *login;
+
+        b->passwords = json_object();
+        if (!b->passwords)
+                return -ENOMEM;
+
+        json_object_foreach (json_object_get(b->manifest, "clients"), folder, login)
+                if (json_is_true(json_array_get(works, find_login(list, login))) &&
+                    json_object_set(b->passwords, folder, login) < 0)
+                        return -ENOMEM;
+
+        json_object_foreach (present, folder, login) {
+                if (json_is_true(json_array_get(works, find_login(list, login))))
+                        continue;
+                if (streq(json_get_string(json_object_get(b->passwords, folder), "user"),
+                          json_get_string(login, "user")))
+                        b->changes_passwords = true;
+                else if (strv_append(&b->locked_out, folder) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+/* ---- the unit ---- */
+
+/* The unit of dh-etcd may start a wrapper, which would bring the member's own configuration. */
+static const char *find_etcd(const HostFacts *own) {
+        const char *program = own->unit.program, *name = program ? strrchr(program, '/') : NULL;
+
+        return streq(name, "/etcd") ? program : "etcd";
+}
+
+/* The unit ends with the worker's, so a job that is canceled does not wait for it. */
+static int proof_message(Work *w, sd_bus *bus, const char *unit, const char *scratch, sd_bus_message **ret) {
+        static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
+        _cleanup_free_ char *own_unit = NULL;
+        UnitProperties p;
+        int r;
+
+        r = unit_properties_open(bus, unit, "Verifying a backup in a throwaway etcd", &p);
+        if (r < 0)
+                return r;
+
+        unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "AddRef", "b", 1); /* keeps the exit status until the connection is closed */
+        unit_property_command(&p, (const char *const[]){ program, "prove", w->dir, NULL }, NULL);
+        unit_property(&p, "StandardInputFile", "s", w->backup->path);
+        unit_property(&p, "StandardOutput", "s", "journal");
+        unit_property(&p, "TimeoutStartUSec", "t", w->config->sync_timeout_usec);
+        if (sd_pid_get_unit(0, &own_unit) >= 0)
+                unit_property(&p, "BindsTo", "as", 1, own_unit);
+        unit_property_writable(&p, (char *[]){ w->dir, (char *) scratch, NULL });
+        return unit_properties_close(&p, ret);
+}
+
+static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
+        _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        int r;
+
+        if (!unit)
+                return -ENOMEM;
+        r = sd_event_new(&event);
+        if (r < 0)
+                return r;
+        r = sd_bus_open_system(&bus);
+        if (r < 0)
+                return fail(reterr, r, "the system bus is unreachable: %s", strerror(-r));
+        r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
+        if (r < 0)
+                return r;
+
+        r = proof_message(w, bus, unit, scratch, &m);
+        if (r < 0)
+                return r;
+        return unit_run(bus, m, unit, w->config->sync_timeout_usec + UNIT_GRACE, NULL, reterr);
+}
+
+static int ask_for_proof(Work *w, const HostFacts *own, json_t *logins, json_t **ret, char **reterr) {
+        _cleanup_free_ char *request_path = format("%s/" PROOF_REQUEST, w->dir),
+                            *result_path = format("%s/" PROOF_RESULT, w->dir), *why = NULL;
+        const char *scratch = w->config->backup_directory ?: DHETCD_STATE_DIR;
+        _cleanup_json_ json_t *request = NULL;
+        int r, ran;
+
+        request = json_pack("{ss ss* ss ss sO}", "name", w->backup->path, "sha256",
+                            json_get_string(w->backup->manifest, "sha256"), "etcd", find_etcd(own), "scratch", scratch,
+                            "logins", logins);
+        if (!result_path)
+                return -ENOMEM;
+        r = json_file_write(request_path, request, reterr);
+        if (r < 0)
+                return r;
+
+        ran = run_proof_unit(w, scratch, &why);
+        r = json_file_read(result_path, ret, NULL);
+        (void) unlink(request_path);
+        (void) unlink(result_path);
+
+        if (work_sleep(w, 0) == -ECANCELED)
+                return -ECANCELED;
+        if (r < 0)
+                return fail(reterr, -EIO, "the backup could not be verified: %s", error_text(why, ran < 0 ? ran : r));
+
+        r = (int) json_get_integer(*ret, "error", 0);
+        if (r == -EREMOTEIO)
+                return fail(reterr, r, "%s is damaged, or from another version of etcd: %s", w->backup->path,
+                            json_get_string(*ret, "why") ?: "?");
+        if (r < 0)
+                return fail(reterr, r, "%s", error_text(json_get_string(*ret, "why"), r));
+        return 0;
+}
+
+int proof_run(Work *w, const char *name, const HostFacts *own, char **reterr) {
+        _cleanup_json_ json_t *present = client_logins_read(), *logins = json_array(), *result = NULL;
+        Backup *b = w->backup;
+        int r;
+
+        if (!present || !logins || list_logins(logins, json_object_get(b->manifest, "clients")) < 0 ||
+            list_logins(logins, present) < 0)
+                return -ENOMEM;
+
+        work_progress(w, "restoring %s into a throwaway etcd", b->path);
+        r = ask_for_proof(w, own, logins, &result, reterr);
+        if (r < 0) {
+                mark_backup(w, name, r);
+                return r;
+        }
+
+        if (!json_object_get(result, "revision"))
+                return fail(reterr, -EACCES,
+                            "the data of %s does not accept the root client's password, and the backup contains none "
+                            "that it accepts. Use an archive from \"dhetcd backup --export\", which contains the "
+                            "passwords of its time, or first write those passwords into the files %s/*/password",
+                            b->path, DH_CLIENT_DIR);
+        mark_backup(w, name, 0);
+
+        b->revision = json_get_integer(result, "revision", 0);
+        (void) snprintf(b->sha256, sizeof(b->sha256), "%s", json_get_string(result, "sha256") ?: "");
+        if (json_get_string(result, "alarms"))
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "The backup has an alarm (%s) that makes etcd refuse writes. After a restore, run: %s alarm "
+                           "disarm",
+                           json_get_string(result, "alarms"), DH_ETCDCTL);
+        return sort_logins(b, present, logins, json_object_get(result, "logins"));
+}

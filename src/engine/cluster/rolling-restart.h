@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* More ways to restart members than cluster_rolling_restart(). Each restart is kept in the job's record. */
+
+#include "engine/hosts.h"
+
+/* As cluster_rolling_restart(), with a function of the caller that stops one member and starts it again. */
+int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), HostWork stop_and_start,
+                         char **reterr) _must_check_;
+
+/* Restarts all members at once, without asking etcd anything. A repeated call restarts only those that have failed. */
+int cluster_restart_together(Work *w, char **reterr) _must_check_;

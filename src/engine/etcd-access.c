@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "etcd-access.h"
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/untrusted-path.h"
+#include "deephaven/authorities.h"
+#include "deephaven/clients/endpoints.h"
+#include "deephaven/clients/membership.h"
+#include "work.h"
+
+#define SECRET_SIZE_MAX 4096U
+#define ASK_AGAIN_USEC (30 * USEC_PER_SEC)
+
+char *work_trust_path(const Work *w) {
+        return format("%s/trust.pem", w->dir);
+}
+
+void etcd_access_done(EtcdAccess *access) {
+        free(access->cluster_id);
+        json_decref(access->asked);
+}
+
+/* Returns 1 if the file has changed. It exists afterwards, even if it is empty. */
+static int add_trusted(const Work *w, const Certificates *more, char **reterr) {
+        _cleanup_free_ char *path = work_trust_path(w), *old = NULL, *text = NULL;
+        _cleanup_certificates_ Certificates all = {};
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        r = read_file(path, PEM_SIZE_MAX, /* follow= */ false, &old, NULL);
+        if (r < 0 && r != -ENOENT)
+                return fail_to_read(reterr, r, path, PEM_SIZE_MAX);
+        r = certificates_parse(old, &all, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", path);
+        r = certificates_add_all(&all, more);
+        if (r < 0)
+                return r;
+
+        text = certificates_format(&all);
+        if (!text)
+                return -ENOMEM;
+        if (streq(old, text))
+                return 0;
+        r = write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
+        return 1;
+}
+
+int work_trust(Work *w, const Certificates *certificates, char **reterr) {
+        int r = add_trusted(w, certificates, reterr);
+
+        if (r > 0 && w->etcd)
+                etcd_client_disconnect(w->etcd);
+        return r;
+}
+
+/* Lists the certificate of a member's client port, and the CAs of its files. dhetcd 1.0 reports only the CAs. */
+static int list_of_member(const HostFacts *facts, Certificates *list, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        int r;
+
+        r = member_tls_parse(facts->tls, &tls, reterr);
+        if (r < 0)
+                return r;
+        if (tls.client.chain.n > 0) {
+                r = certificates_add(list, tls.client.chain.items[0]);
+                if (r < 0)
+                        return r;
+        }
+        r = certificates_add_all(list, &tls.client.anchor);
+        if (r < 0)
+                return r;
+        return certificates_parse(facts->authorities, list, reterr);
+}
+
+int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
+        _cleanup_certificates_ Certificates list = {};
+        _cleanup_free_ char *configured = NULL;
+        int r;
+
+        if (w->config->etcd_ca_file) {
+                r = read_file(w->config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &configured, NULL);
+                if (r < 0)
+                        return fail_to_read(reterr, r, w->config->etcd_ca_file, PEM_SIZE_MAX);
+                r = certificates_parse(configured, &list, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "%s", w->config->etcd_ca_file);
+        }
+        if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
+                return fail(reterr, -ENOENT,
+                            "this host has no etcd root client: %s does not exist. Start the job on a host that has "
+                            "this folder, usually a node with an etcd member",
+                            DH_ROOT_CLIENT_DIR);
+
+        free(w->access.cluster_id);
+        w->access.cluster_id = copy_or_null(facts->cluster_id);
+        r = list_of_member(facts, &list, reterr);
+        if (r < 0)
+                return r;
+        return work_trust(w, &list, reterr);
+}
+
+/* ---- a member whose certificate is not known yet ---- */
+
+/* ssh vouches for the host, and root there for the member's files. */
+static int fetch_certificate(Work *w, const char *name, char **reterr) {
+        const char *cluster_id = w->roster.cluster_id ?: w->access.cluster_id;
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_certificates_ Certificates list = {};
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        SshOptions ssh = work_ssh_options(w);
+        char address[ADDRESS_MAX];
+        const char *host = name_has_one_address(name, address) ? address : name;
+        int r;
+
+        r = host_client_new(host, streq(name, "localhost") || address_is_local(host) > 0, &ssh, w->cancel_fd, &client);
+        if (r < 0)
+                return r;
+        r = host_describe(client, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0)
+                return r;
+        if (cluster_id && !streq(facts.cluster_id, cluster_id))
+                return fail(reterr, -ENOKEY, "%s has no member of cluster %s", host, cluster_id);
+
+        r = list_of_member(&facts, &list, reterr);
+        if (r < 0)
+                return r;
+        if (list.n == 0)
+                return fail(reterr, -ENOKEY, "%s reports no certificate", host);
+        return add_trusted(w, &list, reterr);
+}
+
+static bool is_peer_url(const Work *w, const char *url, uint16_t port) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (streq(h->peer_url, url))
+                        return true;
+        return port == DH_ETCD_PEER_PORT;
+}
+
+/* A loop that polls an endpoint must not log in to its host each time, so an answer is kept for a while. */
+static int on_unknown_certificate(const char *endpoint, void *userdata, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        Work *w = userdata;
+        char host[HOST_MAX];
+        const json_t *last;
+        uint16_t port;
+        int r;
+
+        if (host_from_url(endpoint, host, &port) < 0 || is_peer_url(w, endpoint, port))
+                return -ENOKEY;
+
+        last = json_object_get(w->access.asked, host);
+        if (!last || now_boot() >= (uint64_t) json_get_integer(last, "until", 0)) {
+                uint64_t until;
+
+                r = fetch_certificate(w, host, &why);
+                if (r == -ECANCELED)
+                        return r;
+
+                until = now_boot() + ASK_AGAIN_USEC;
+                if (!w->access.asked)
+                        w->access.asked = json_object();
+                if (json_object_set_new(w->access.asked, host,
+                                        json_pack("{sI ss*}", "until", (json_int_t) until, "error",
+                                                  r < 0 ? error_text(why, r) : NULL)) < 0)
+                        return -ENOMEM;
+                last = json_object_get(w->access.asked, host);
+        }
+        if (!json_get_string(last, "error"))
+                return 0;
+        return fail(
+                reterr, -ENOKEY,
+                "the member's own certificate could not be fetched from its host (%s). Make that host reachable, or "
+                "name the member's CA as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
+                json_get_string(last, "error"));
+}
+
+/* ---- the root client ---- */
+
+int root_client_endpoints(char ***ret, char **reterr) {
+        static const char path[] = DH_ROOT_CLIENT_DIR "/endpoints";
+        _cleanup_free_ char *text = NULL, *why = NULL;
+        _cleanup_strv_ char **endpoints = NULL;
+        int r;
+
+        r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
+        if (r < 0)
+                return fail(
+                        reterr, r,
+                        "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
+                        "node with an etcd member",
+                        error_text(why, r));
+        r = endpoints_split(text, &endpoints);
+        if (r < 0)
+                return r;
+        if (!endpoints)
+                return fail(reterr, -EBADMSG, "%s names no endpoint https://HOST:PORT", path);
+        *ret = TAKE_PTR(endpoints);
+        return 0;
+}
+
+static int read_client_file(const char *name, char **ret, char **reterr) {
+        _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, name), *text = NULL, *why = NULL;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        r = untrusted_path_read(path, SECRET_SIZE_MAX, &text, NULL, &why);
+        if (r < 0)
+                return fail(reterr, r,
+                            "this host has no usable etcd root client: %s. Start the job on a host that has "
+                            "%s, usually a node with an etcd member",
+                            error_text(why, r), DH_ROOT_CLIENT_DIR);
+        text[strcspn(text, "\r\n")] = '\0';
+        if (*text == '\0')
+                return fail(reterr, -EBADMSG, "%s is empty", path);
+        *ret = TAKE_PTR(text);
+        return 0;
+}
+
+static void wipe(char **s) {
+        if (*s)
+                explicit_bzero(*s, strlen(*s));
+        free(*s);
+}
+
+int work_open_etcd(Work *w, char **reterr) {
+        _cleanup_free_ char *user = NULL, *ca = work_trust_path(w), *cert = NULL, *key = NULL;
+        _cleanup_(wipe) char *password = NULL;
+        int r;
+
+        if (!ca)
+                return -ENOMEM;
+        r = read_client_file("user", &user, reterr);
+        if (r >= 0)
+                r = read_client_file("password", &password, reterr);
+        if (r < 0)
+                return r;
+        r = client_credentials_find(DH_ROOT_CLIENT_DIR, &cert, &key, reterr);
+        if (r < 0)
+                return r;
+
+        w->etcd = etcd_client_free(w->etcd);
+        r = etcd_client_new(&(EtcdOptions){ .user = user,
+                                            .password = password,
+                                            .ca_file = ca,
+                                            .cert_file = w->config->etcd_cert_file ?: cert,
+                                            .key_file = w->config->etcd_key_file ?: key,
+                                            .on_unknown_certificate = on_unknown_certificate,
+                                            .userdata = w,
+                                            .cancel_fd = w->cancel_fd },
+                            &w->etcd, reterr);
+        return r < 0 ? r : work_set_voters(w);
+}
+
+int work_unpin_members(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_member(h) && h->client_url)
+                        h->client_url[strcspn(h->client_url, "#")] = '\0';
+        return work_set_voters(w);
+}
+
+int work_set_voters(Work *w) {
+        _cleanup_strv_ char **voters = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (strv_append(&voters, h->client_url) < 0)
+                        return -ENOMEM;
+        return voters ? etcd_client_set_voters(w->etcd, voters) : 0;
+}

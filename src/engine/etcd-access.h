@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The job's etcd client: which certificates it trusts, and how it logs in.
+ *
+ * It trusts CAFile= and what members have in their own files, never a client folder. When a server shows a certificate
+ * that is not known yet, its host is asked for the member's own, which is trusted from then on. */
+
+#include "basic/certificates.h"
+#include "roster.h"
+
+typedef struct EtcdAccess {
+        char *cluster_id; /* the vendor's, of this host's member; NULL: it has none */
+        json_t *asked;    /* { HOST: { "until": CLOCK_BOOTTIME, "error": s } }: who was asked for a certificate */
+} EtcdAccess;
+
+void etcd_access_done(EtcdAccess *access);
+
+/* Adds to the certificates that the worker trusts, DIR/trust.pem, durably. Returns 1 if any was new, and then
+ * reconnects the client. */
+int work_trust(Work *w, const Certificates *certificates, char **reterr) _must_check_;
+char *work_trust_path(const Work *w);
+
+/* Trusts CAFile=, and the member of this host, whose facts these are. */
+int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) _must_check_;
+
+/* (Re)makes the etcd client with the root client's user and password. */
+int work_open_etcd(Work *w, char **reterr) _must_check_;
+/* Lets the client log in at the members of the roster. It keeps its connections and its token. 0 or -ENOMEM. */
+int work_set_voters(Work *w) _must_check_;
+/* Accepts whichever member answers at a member's URL: restored members have new IDs. */
+int work_unpin_members(Work *w) _must_check_;
+
+/* Reads the client URLs that this host's root client has, one at least. */
+int root_client_endpoints(char ***ret, char **reterr) _must_check_;

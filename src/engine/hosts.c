@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "hosts.h"
+
+#include <pthread.h>
+
+#include "basic/error.h"
+#include "engine/recover/lost-host.h"
+#include "engine/steps/steps.h"
+
+int skip_step(char **ret_why, const char *why) {
+        (void) fail(ret_why, -EALREADY, "%s", why);
+        return 0;
+}
+
+int describe_host(Work *w, Host *h, char **reterr) {
+        host_facts_done(&h->facts);
+        return host_describe(h->client, CALL_TIMEOUT, &h->facts, reterr);
+}
+
+int snapshot_host(Work *w, Host *h, char **reterr) {
+        return host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, reterr);
+}
+
+int lock_for_job(Work *w, Host *h, LockRequest request, char **reterr) {
+        request.coordinator = work_this_host(w)->address;
+        return host_lock(h->client, w->job, &request, CALL_TIMEOUT, reterr);
+}
+
+static int send_plan(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *plan = NULL;
+        int r;
+
+        if (h->hold == HOLD_NONE)
+                return 0;
+
+        r = work_portable_plan(w, &plan, reterr);
+        if (r < 0 || !plan)
+                return r;
+
+        return lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = w->revert != REVERT_NONE }, reterr);
+}
+
+int distribute_plan(Work *w, char **reterr) {
+        int r = work_save_plan(w, reterr);
+
+        return r < 0 ? r : on_hosts(w, NULL, send_plan, reterr);
+}
+
+bool others_were_asked(const Work *w) {
+        for (size_t i = 0; i < w->steps.n; i++)
+                if (w->steps.steps[i]->locks_all)
+                        return txn_was_begun(w->transaction, w->steps.steps[i]);
+        return false;
+}
+
+/* ---- what they print ---- */
+
+static int relay(Work *w, Host *h, const char *step, const char *script) {
+        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, w->job, step, script), *why = NULL;
+        _cleanup_strv_ char **lines = NULL;
+        int r;
+
+        if (!unit || json_has_string(h->relayed, unit))
+                return 0;
+        r = host_script_output(h->client, w->job, step, script, CALL_TIMEOUT, &lines, &why);
+        if (r < 0)
+                work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, h,
+                           "The output of a script is incomplete here: %s. See on %s: journalctl -u %s",
+                           error_text(why, r), h->address, unit);
+        else
+                work_relay(w, h, unit, lines);
+        return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -ENOMEM : 0;
+}
+
+static int relay_host(Work *w, Host *h, char **reterr) {
+        int r = 0;
+
+        if (!h->relayed)
+                h->relayed = json_deep_copy(json_object_get(txn_recall(w->transaction, "relayed"), h->address))
+                                     ?: json_array();
+        for (size_t i = 0; i < w->steps.n && r >= 0; i++) {
+                const Step *s = w->steps.steps[i];
+                const char *const *script = work_changes(s, h) && txn_was_begun(w->transaction, s) ? s->scripts : NULL;
+
+                for (; script && *script && r >= 0; script++)
+                        r = relay(w, h, s->name, *script);
+        }
+        return r;
+}
+
+/* This host's output is in its journal already. During a rollback, other hosts are queried only once they are
+ * undone. A silent host is left out: with nothing to fetch from it, on_hosts() would record that it answers. */
+static bool should_relay(const Work *w, const Host *h) {
+        if (h->this_host || h->reach == REACH_SILENT)
+                return false;
+        return !w->reporter.undoing || h->hold == HOLD_UNDONE;
+}
+
+/* That lines cannot be had is no reason to do anything else. */
+void relay_scripts(Work *w) {
+        const json_t *before = txn_recall(w->transaction, "relayed");
+        json_t *relayed = before ? json_deep_copy(before) : json_object();
+
+        (void) (on_hosts(w, should_relay, relay_host, NULL) < 0);
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (json_array_size(h->relayed) > 0)
+                        (void) json_object_set(relayed, h->address, h->relayed);
+        if (json_object_size(relayed) == 0 || json_equal(relayed, before))
+                json_decref(relayed);
+        else
+                (void) (txn_remember(w->transaction, "relayed", relayed, NULL) < 0);
+}
+
+/* ---- all hosts at once ---- */
+
+typedef struct Thread {
+        Work *w;
+        Host *host;
+        HostQuery query;
+        void *userdata;
+        pthread_t id;
+        bool runs;
+        int r;
+        char *why;
+} Thread;
+
+static void *run_host_thread(void *userdata) {
+        Thread *t = userdata;
+
+        t->r = t->query(t->w, t->host, t->userdata, &t->why);
+        return NULL;
+}
+
+/* Returns the threads that have ended, followed by one without a host; NULL on OOM. */
+static Thread *run_threads(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery query, void *userdata) {
+        Thread *threads = calloc(w->roster.n_hosts + 1, sizeof(Thread));
+        size_t n = 0;
+
+        if (!threads)
+                return NULL;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (!wanted || wanted(w, h))
+                        threads[n++] = (Thread){ .w = w, .host = h, .query = query, .userdata = userdata };
+        for (size_t i = 1; i < n; i++)
+                threads[i].runs = pthread_create(&threads[i].id, NULL, run_host_thread, threads + i) == 0;
+        for (size_t i = 0; i < n; i++)
+                if (threads[i].runs)
+                        (void) pthread_join(threads[i].id, NULL);
+                else
+                        (void) run_host_thread(threads + i); /* the first, and what there was no thread for */
+        return threads;
+}
+
+int query_hosts(Work *w, HostQuery query, void *userdata) {
+        _cleanup_free_ Thread *threads = run_threads(w, NULL, query, userdata);
+        int result = 0;
+
+        if (!threads)
+                return -ENOMEM;
+
+        for (Thread *t = threads; t->host; t++) {
+                RET_GATHER(result, t->r);
+                free(t->why);
+        }
+        return result;
+}
+
+static int run_host_work(Work *w, Host *h, void *userdata, char **reterr) {
+        const HostWork *work = userdata;
+
+        return (*work)(w, h, reterr);
+}
+
+int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
+        _cleanup_free_ Thread *threads = run_threads(w, wanted, run_host_work, &work);
+        int result = 0;
+
+        if (!threads)
+                return -ENOMEM;
+
+        for (Thread *t = threads; t->host; t++) {
+                const char *why = error_text(t->why, t->r);
+                Host *h = t->host;
+
+                if (!host_is_lost(h))
+                        h->reach = !h->this_host && host_is_unreachable(t->r) ? REACH_SILENT : REACH_ANSWERS;
+                if (h->reach == REACH_SILENT && h->role == ROLE_LEFT) /* what has left the cluster holds up no job */
+                        t->r = lost_host_leave_out(w, h, why, NULL);
+                result = fail_also(reterr, result, t->r, why);
+                free(t->why);
+        }
+        return result;
+}

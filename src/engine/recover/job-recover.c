@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A recovery asks three questions, in this order. The models in tests/model check the answers.
+ *
+ * 1. What does the log say? See choose_course().
+ *
+ * 2. Whose job is it?
+ *      this host's, and no other has taken it over    this worker goes on
+ *      this host's, and another has taken it over     this host follows that one's outcome (takeover-follow.c)
+ *      another host's, which is off                   every host is fenced, then this worker goes on (takeover.c)
+ *
+ * 3. Has the point of no return happened? Then the job goes forward, and else back. The step that is that point
+ *    answers, by its function `happened`:
+ *      add, grow, replace, remove, repair   etcd's member list, after late requests have passed their deadline
+ *      rescue                               whether etcd may have been ready, and the others still have no quorum
+ *      restore                              the job's log; after a takeover, the decision in any host's plan
+ *      defrag, renew                        the job's log; after a takeover back, unless a host's plan has the decision
+ *                                           to restart members whose certificates have expired
+ *      a plan without such a step           always back
+ *
+ * Hosts that miss the end are brought to it by host_converge(). */
+
+#include "job-recover.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/steps/steps.h"
+#include "lost-host.h"
+#include "revert.h"
+#include "takeover.h"
+
+typedef enum Course {
+        COURSE_NOTHING,      /* the job has ended, or is stuck and nobody has asked for another try */
+        COURSE_REVERT_CHECK, /* the check whether it can be rolled back was interrupted: its hosts are released */
+        COURSE_TRANSACTION,  /* the engine goes on from the log */
+} Course;
+
+static Course choose_course(const json_t *records, bool retry) {
+        TxnState state = txn_state_of(records);
+
+        if (txn_state_is_final(state) || (state == TXN_STUCK && !retry))
+                return COURSE_NOTHING;
+        if (txn_is_checking_revert(records))
+                return COURSE_REVERT_CHECK;
+        return COURSE_TRANSACTION;
+}
+
+/* The engine returns a state or an error. */
+static int take_state(int result, TxnState *ret) {
+        if (result < 0)
+                return result;
+
+        *ret = (TxnState) result;
+        return 0;
+}
+
+static bool locks_other_hosts(const Work *w) {
+        for (size_t i = 0; i < w->steps.n; i++)
+                if (w->steps.steps[i]->locks_all)
+                        return true;
+        return false;
+}
+
+/* ---- what the dead worker knew ---- */
+
+static int load_roster(Work *w, char **reterr) {
+        int r;
+
+        if (w->roster.n_hosts > 0)
+                return 0;
+
+        r = work_load_plan(w, reterr);
+        if (r < 0)
+                return r;
+        return work_set_coordinator(w, reterr);
+}
+
+static int recall_hosts(Work *w, const char *without, char **reterr) {
+        if (others_were_asked(w) || txn_recall(w->transaction, JOB_TAKEOVER_NOTE))
+                return lost_host_recall(w, without, reterr);
+
+        if (locks_other_hosts(w))
+                FOREACH_HOST (h, w, HOSTS_ALL)
+                        h->hold = HOLD_NONE;
+        return 0;
+}
+
+static void recall_nodes(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_NEW) {
+                host_set_promoted(h, work_was_begun(w, &step_promote, h->joins)); /* until the member list is read */
+                if (txn_is_open(w->transaction, step_that_adds(w, h->joins)) ||
+                    txn_is_open(w->transaction, work_step(w, &step_promote, h->joins)))
+                        cluster_note_late(w);
+        }
+}
+
+static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) {
+        int r;
+
+        r = load_roster(w, reterr);
+        if (r < 0)
+                return r;
+        r = recall_hosts(w, without, reterr);
+        if (r < 0)
+                return r;
+        recall_nodes(w);
+
+        /* A host that is being rolled back may have no root client any more, and needs none. */
+        r = work_open_etcd(w, reterr);
+        if (txn_is_back(w->transaction) || !needs_etcd || plan_of(w->request->kind)->decides_without_etcd)
+                return 0;
+        return r;
+}
+
+/* ---- recovering ---- */
+
+static void announce(Work *w, TxnState state) {
+        const char *result = getenv("SERVICE_RESULT"), *status = getenv("EXIT_STATUS"); /* as ExecStopPost= */
+        _cleanup_free_ char *what = job_phrase(job_traits(w->request->kind)->noun, w->request->nodes),
+                            *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
+
+        work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL,
+                   "Recovering the %s, which was left %s%s", what ?: w->job, txn_state_to_string(state), how ?: "");
+}
+
+/* Answers whose job it is. Returns 0 if this worker goes on; else as the engine. */
+static int claim_job(Work *w, const Recovery *how, Course course, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = recall(w, /* needs_etcd= */ course == COURSE_TRANSACTION, how->without, &why);
+        if (r == -ENOENT && w->roster.n_hosts == 0) /* without a plan nothing was begun but the preflight */
+                return 0;
+        if (r == -EINVAL && how->without)
+                return txn_end(w->transaction, TXN_STUCK, why, reterr);
+        if (r < 0)
+                return takeover_not_possible(w, r, error_text(why, r), reterr);
+
+        return takeover_prepare(w, &how->limits, reterr);
+}
+
+int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
+        _cleanup_json_ json_t *records = NULL;
+        Course course;
+        int r;
+
+        assert(w->transaction);
+        w->installer_cancel_fd = -1; /* no installer is begun */
+
+        r = txn_log_read(w->dir, &records, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        course = choose_course(records, how->retry);
+        if (course == COURSE_NOTHING)
+                return take_state(txn_state_of(records), ret);
+        if (course == COURSE_TRANSACTION)
+                announce(w, txn_state_of(records));
+
+        r = claim_job(w, how, course, reterr);
+        if (r != 0)
+                return take_state(r, ret);
+
+        if (course == COURSE_REVERT_CHECK)
+                return take_state(work_recover_revert_check(w, &how->limits, reterr), ret);
+        return take_state(txn_recover(w->transaction, reterr), ret);
+}
+
+int job_accept_takeover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
+        int r;
+
+        if (!locks_other_hosts(w) || w->roster.n_hosts == 0 || w->taken_over_from || takeover_was_lost(w) <= 0)
+                return 0;
+
+        work_no_cancel(w);
+        r = job_recover(w, &(Recovery){ .limits = how->limits, .retry = true }, ret, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
+}
+
+/* ---- rolling back what has succeeded ---- */
+
+static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const char *why, TxnState *ret, char **reterr) {
+        int r;
+
+        work_event(w, EVENT_TXN_REVERT_REFUSED, LOG_ERR, NULL,
+                   "Job %s cannot be rolled back, and nothing was changed: %s", w->job, why);
+        if (has_locked)
+                r = work_end_revert_check(w, &how->limits, why, reterr);
+        else
+                r = txn_refuse_revert(w->transaction, why, reterr);
+        return take_state(r == 0 ? TXN_REFUSED : r, ret);
+}
+
+int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
+        _cleanup_json_ json_t *records = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = txn_log_read(w->dir, &records, NULL, reterr);
+        if (r < 0)
+                return r;
+        if (txn_state_of(records) != TXN_SUCCEEDED && txn_state_of(records) != TXN_FAILED)
+                return job_recover(w, &(Recovery){ .limits = how->limits, .retry = true }, ret, reterr);
+
+        r = recall(w, /* needs_etcd= */ true, NULL, &why);
+        if (r < 0)
+                return refuse_revert(w, how, /* has_locked= */ false, error_text(why, r), ret, reterr);
+        r = work_check_revert(w, w->request->force, &why);
+        if (r < 0)
+                return refuse_revert(w, how, /* has_locked= */ true, error_text(why, r), ret, reterr);
+
+        return take_state(txn_revert(w->transaction, "rolled back after it had succeeded", reterr), ret);
+}
+
+/* ---- after the end ---- */
+
+int job_follow_hosts(Work *w, bool watch, char **reterr) {
+        int r;
+
+        r = load_roster(w, reterr);
+        if (r < 0)
+                return r;
+        if (watch)
+                return lost_host_watch(w, reterr);
+
+        r = work_open_etcd(w, plan_of(w->request->kind)->decides_without_etcd ? NULL : reterr);
+        if (r < 0 && !plan_of(w->request->kind)->decides_without_etcd)
+                return r;
+        return lost_host_follow(w, reterr);
+}

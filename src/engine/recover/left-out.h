@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Members that a rescue or a restore has left out still have the old cluster's data. Together they could form a second
+ * cluster, so they are watched for, and stopped when they return. In the roster they have left, and are lost. */
+
+#include "engine/work.h"
+
+/* Pointers to other hosts are not valid afterwards. `peer_url` may be NULL, and `member_id` 0. */
+int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) _must_check_;
+json_t *left_out_addresses(const Work *w); /* NULL on OOM */
+
+/* After the point of no return: adds them to the job's list of lost hosts. */
+int left_out_record(Work *w, char **reterr) _must_check_;
+/* Logs what becomes of each. */
+void left_out_report(Work *w);

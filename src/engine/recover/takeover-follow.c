@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The job's own host, back after another one took the job over, or was about to: it asks the others before it touches
+ * anything, its own files included. Every host that knows the job heeds the new one before that decides, so one of
+ * those that says nothing of it is proof enough. */
+
+#include "takeover-follow.h"
+
+#include "basic/error.h"
+#include "converge.h"
+#include "engine/hosts.h"
+#include "engine/steps/steps.h"
+#include "kinds/install/install.h"
+#include "takeover.h"
+#include "undo-job.h"
+
+typedef struct Takeover {
+        char *by;      /* the host that works on the job now, or has ended it; NULL: nobody took it over */
+        char *outcome; /* NULL: it has not ended there yet */
+} Takeover;
+
+static void followed_takeover_done(Takeover *t) {
+        free(t->by);
+        free(t->outcome);
+        *t = (Takeover){};
+}
+
+static int store_string(char **where, const char *text) {
+        free(*where);
+        *where = strdup(text);
+        return *where ? 0 : -ENOMEM;
+}
+
+/* Who has locked that host for this job, or NULL. */
+static const char *coordinator_of(const Work *w, const json_t *records) {
+        const json_t *lock = json_object_get(records, "lock");
+
+        return streq(json_get_string(lock, "job"), w->job) ? json_get_string(lock, "coordinator") : NULL;
+}
+
+/* -EAGAIN where no host that knows the job answers. */
+static int ask_others(Work *w, Takeover *t, char **reterr) {
+        const char *own = work_this_host(w)->address;
+        _cleanup_free_ char *silent = NULL;
+        bool known = false;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                _cleanup_json_ json_t *records = NULL;
+                _cleanup_free_ char *why = NULL;
+                const char *outcome, *by;
+                int r;
+
+                if (h->this_host)
+                        continue;
+                r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, &why);
+                if (r < 0) {
+                        if (store_string(&silent, error_text(why, r)) < 0)
+                                return -ENOMEM;
+                        continue;
+                }
+                by = coordinator_of(w, records); /* who has it locked goes on with it, however it had ended */
+                outcome = by ? NULL : json_get_string(records, "outcome");
+                by = by ?: json_get_string(records, "by");
+                if (by && !streq(by, own)) {
+                        r = store_string(&t->by, by);
+                        if (r >= 0 && outcome)
+                                return store_string(&t->outcome, outcome);
+                        if (r < 0)
+                                return r;
+                }
+                known = known || json_is_true(json_object_get(records, "known"));
+        }
+        if (!t->by && silent && !known)
+                return fail(reterr, -EAGAIN,
+                            "no other host of the job answers, so it is unknown whether one has taken the job over: %s",
+                            silent);
+        return 0;
+}
+
+int takeover_was_lost(Work *w) {
+        _cleanup_(followed_takeover_done) Takeover t = {};
+
+        return ask_others(w, &t, NULL) >= 0 && t.by;
+}
+
+static bool is_of_later_job(Work *w, const Host *h) {
+        _cleanup_json_ json_t *records = NULL;
+        const char *job;
+
+        if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
+                return false;
+        job = json_get_string(json_object_get(records, "lock"), "job");
+        return job && !streq(job, w->job);
+}
+
+/* etcd knows nothing of job ownership: this host's last request may have arrived after the other host's check. */
+static int remove_late_nodes(Work *w, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_NEW) {
+                int r;
+
+                if (!txn_was_begun(w->transaction, step_that_adds(w, h->joins)) || is_of_later_job(w, h))
+                        continue;
+                r = undo_remove_node(w, h, /* insist= */ false, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* Brings this host to the side of the others, and ends the job. */
+static int end_here(Work *w, const Takeover *t, char **reterr) {
+        _cleanup_free_ char *text = format("%s took the job over and ended it: %s", t->by, t->outcome);
+        bool succeeded = streq(t->outcome, "succeeded");
+        Converged converged;
+        int r;
+
+        if (!text)
+                return -ENOMEM;
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                host_set_promoted(h, succeeded);
+
+        r = succeeded ? 0 : remove_late_nodes(w, reterr);
+        if (r < 0)
+                return r;
+        r = host_converge(w, work_this_host(w), succeeded ? END_FORWARD : END_BACK, &converged, reterr);
+        if (r < 0)
+                return r;
+
+        work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
+                   "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", t->by,
+                   w->job, t->outcome);
+        r = txn_remember(w->transaction, JOB_TAKEOVER_NOTE, json_pack("{ss ss}", "by", t->by, "outcome", t->outcome),
+                         reterr);
+        if (r < 0)
+                return r;
+
+        if (succeeded)
+                return install_end_elsewhere(w, text, reterr);
+        return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+}
+
+static int follow_once(Work *w, char **reterr) {
+        _cleanup_(followed_takeover_done) Takeover t = {};
+        int r = ask_others(w, &t, reterr);
+
+        if (r < 0 || !t.by)
+                return r;
+        if (!t.outcome)
+                return fail(reterr, -EAGAIN,
+                            "%s took the job over and is still working on it; on that host, see: dhetcd show %s", t.by,
+                            w->job);
+        if (!streq(t.outcome, "succeeded") && !streq(t.outcome, "rolled-back"))
+                return fail(reterr, -EBADMSG,
+                            "%s ended the job, but its outcome is unknown; on that host, see: dhetcd show %s", t.by,
+                            w->job);
+        return end_here(w, &t, reterr);
+}
+
+int takeover_follow(Work *w, const TxnLimits *limits, char **reterr) {
+        uint64_t deadline = now_boot() + limits->recover_usec;
+
+        if (!others_were_asked(w))
+                return 0;
+        for (;;) {
+                _cleanup_free_ char *why = NULL;
+                int r = follow_once(w, &why);
+
+                if (r >= 0 || r == -ENOMEM)
+                        return r;
+                if (now_boot() >= deadline)
+                        return txn_end(w->transaction, TXN_STUCK, error_text(why, r), reterr);
+                work_waits(w, deadline, error_text(why, r));
+                r = work_sleep(w, limits->pause_usec);
+                if (r < 0)
+                        return r;
+        }
+}

@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The host that takes a job over. It needs nothing of the lost log: once every other host heeds it alone, it recovers
+ * the job as its own host would, from the member list and the plan. */
+
+#include "takeover.h"
+
+#include "basic/error.h"
+#include "basic/failpoint.h"
+#include "converge.h"
+#include "engine/cluster/cluster.h"
+#include "engine/cluster/quorum.h"
+#include "engine/hosts.h"
+#include "kinds/install/install.h"
+#include "takeover-follow.h"
+#include "undo-job.h"
+
+/* Returns -EPERM if the job's former host is still alive. It is if its etcd answers, whatever ssh says. */
+static int check_unreachable(Work *w, Host *former, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        _cleanup_free_ char *why = NULL;
+        _cleanup_json_ json_t *records = NULL;
+        int r;
+
+        r = host_recall(former->client, w->job, CALL_TIMEOUT, &records, &why);
+        if (r >= 0 && json_is_true(json_object_get(records, "job")))
+                return fail(reterr, -EPERM, "%s answers and knows the job; on that host, run: dhetcd recover %s",
+                            former->address, w->job);
+        if (r < 0 && r != -EHOSTUNREACH && r != -ETIMEDOUT)
+                return fail(reterr, -EPERM, "%s answers, but with an error (%s); on that host, run: dhetcd recover %s",
+                            former->address, error_text(why, r), w->job);
+        if (r < 0 && former->client_url && etcd_status(w->etcd, former->client_url, ETCD_TIMEOUT, &status, NULL) >= 0 &&
+            (former->member_id == 0 || status.member_id == former->member_id))
+                return fail(reterr, -EPERM,
+                            "%s is up and its etcd answers, but its dhetcdd is unreachable (%s); fix that, or run on "
+                            "that host: dhetcd recover %s",
+                            former->address, error_text(why, r), w->job);
+        return 0;
+}
+
+static Host *former_host(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (streq(h->address, w->taken_over_from))
+                        return h;
+        return NULL;
+}
+
+typedef struct Taken {
+        bool succeeded; /* a host was unlocked as succeeded: the job was ending, or a rollback was being checked */
+        bool reverted;  /* the job had succeeded, and was being rolled back */
+        bool back;      /* a host was released as rolled back: no new node was in the cluster any more */
+} Taken;
+
+/* From here on no host heeds the former one, should it come back. Who knows nothing of the job was never changed by
+ * it. */
+static int take_locks(Work *w, Taken *ret, char **reterr) {
+        const char *own = work_this_host(w)->address;
+        _cleanup_strv_ char **lost = NULL; /* that one, and who has tried this before */
+        bool any = false, released = false;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_lost(h) && strv_append(&lost, h->address) < 0)
+                        return -ENOMEM;
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                _cleanup_json_ json_t *answer = NULL;
+                int r = host_take_lock(h->client, w->job, lost, own, CALL_TIMEOUT, &answer, reterr);
+
+                if (r == -ESTALE && !any)
+                        return fail_prefix(reterr, -EPERM, "another host has already taken it over");
+                if (r < 0)
+                        return r;
+                host_set_lost(h, !json_is_true(json_object_get(answer, "known")));
+                if (host_is_lost(h))
+                        work_progress(w, "%s has no record of this job, so nothing was changed there", h->address);
+                h->hold = json_is_true(json_object_get(answer, "locked")) ? HOLD_LOCKED : HOLD_NONE;
+                ret->back = ret->back || streq(json_get_string(answer, "outcome"), "rolled-back");
+                ret->succeeded = ret->succeeded || streq(json_get_string(answer, "outcome"), "succeeded");
+                released = released || (h->hold == HOLD_NONE && streq(json_get_string(answer, "outcome"), "succeeded"));
+                w->roster.decided = w->roster.decided || json_is_true(json_object_get(answer, "decided"));
+                ret->reverted = ret->reverted || json_is_true(json_object_get(answer, "revert"));
+                if (!any)
+                        FAILPOINT("takeover", "fence", "first");
+                any = true;
+        }
+        /* A rollback goes on only once it has locked every host: this one was refused, and had not notified all of
+         * them. */
+        ret->reverted = ret->reverted && !released;
+        FAILPOINT("takeover", "fence", "done");
+        return 0;
+}
+
+static size_t count_lost_members(const Work *w) {
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                n += host_is_member(h) && host_is_lost(h);
+        return n;
+}
+
+/* A restore starts members once a majority has its decision, so a minority that lacks it proves nothing. */
+static int check_decision_is_known(const Work *w, const Taken *taken, size_t unread, char **reterr) {
+        if (!plan_of(w->request->kind)->decides_without_etcd || w->roster.decided || taken->back ||
+            unread <= work_members(w) / 2)
+                return 0;
+
+        return fail(reterr, -EHOSTUNREACH,
+                    "a majority of the members do not answer, and may be running on the restored data. Bring one of "
+                    "them back, or end this job with another restore");
+}
+
+/* The job had succeeded, perhaps without a member that is back by now. */
+static int release_after_success(Work *w, char **reterr) {
+        if (plan_of(w->request->kind)->finish_host)
+                FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                        int r = host_converge_forward(w, h, reterr);
+
+                        if (r < 0)
+                                return r;
+                }
+        return release_hosts(w, reterr);
+}
+
+/* 1: it has ended. */
+static int take_over_once(Work *w, char **reterr) {
+        _cleanup_free_ char *why = format("its host %s is unreachable, and %s took it over", w->taken_over_from,
+                                          work_this_host(w)->address);
+        Host *former = former_host(w);
+        int r = why ? 0 : -ENOMEM;
+        Taken taken = {};
+        size_t unread;
+
+        FAILPOINT("takeover", "fence", "before-intent");
+        /* Once it is fenced it may come back: it waits for the outcome. */
+        if (r >= 0 && !txn_recall(w->transaction, "fencing")) {
+                r = check_unreachable(w, former, reterr);
+                if (r >= 0)
+                        r = txn_remember(w->transaction, "fencing", json_true(), reterr);
+        }
+        if (r < 0)
+                return r;
+        FAILPOINT("takeover", "fence", "after-intent");
+        former->reach = REACH_LOST;
+        unread = count_lost_members(w);
+        r = take_locks(w, &taken, reterr);
+        if (r >= 0 && taken.succeeded && !taken.reverted) {
+                r = release_after_success(w, reterr);
+                return r < 0 ? r : 1;
+        }
+        if (r >= 0)
+                r = check_decision_is_known(w, &taken, unread, reterr);
+        w->revert = taken.reverted ? REVERT_GOES : REVERT_NONE;
+        if (r >= 0)
+                r = distribute_plan(w, reterr); /* for the next one, should this host be lost too */
+        if (r >= 0)
+                r = txn_adopt(w->transaction, taken.reverted, taken.back, why, reterr);
+        cluster_note_late(w);
+        if (r >= 0)
+                r = txn_remember(w->transaction, "fenced", json_true(), reterr);
+        return r;
+}
+
+/* The daemon adds the command that goes on from here. */
+static int stuck(Work *w, int error, const char *why, char **reterr) {
+        _cleanup_free_ char *advice = quorum_advice(w),
+                            *text = format("%s%s%s%s",
+                                           error != -EPERM ? "not all hosts of the job are reachable: " : "", why,
+                                           advice ? ". " : "", advice ?: "");
+
+        return text ? txn_end(w->transaction, TXN_STUCK, text, reterr) : -ENOMEM;
+}
+
+/* Loses no time where it will not help: -EPERM. */
+static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
+        uint64_t deadline = now_boot() + limits->recover_usec;
+
+        for (;;) {
+                _cleanup_free_ char *why = NULL;
+                int r = take_over_once(w, &why);
+
+                if (r > 0)
+                        return install_end_elsewhere(w, NULL, reterr);
+                if (r == 0)
+                        return 0;
+                if (r == -EPERM)
+                        return txn_end(w->transaction, TXN_REFUSED, error_text(why, r), reterr);
+                if (r == -ENOMEM || now_boot() >= deadline)
+                        return stuck(w, r, error_text(why, r), reterr);
+                work_progress(w, "retrying: %s", error_text(why, r));
+                r = work_sleep(w, limits->pause_usec);
+                if (r < 0)
+                        return r;
+        }
+}
+
+int takeover_not_possible(Work *w, int error, const char *why, char **reterr) {
+        const json_t *note = txn_recall(w->transaction, JOB_TAKEOVER_NOTE);
+
+        if (json_get_string(note, "from") && !txn_recall(w->transaction, "fencing"))
+                return txn_end(w->transaction, TXN_REFUSED, why, reterr);
+        return fail(reterr, error, "%s", why);
+}
+
+int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) {
+        const json_t *note = txn_recall(w->transaction, JOB_TAKEOVER_NOTE);
+        const char *from = json_get_string(note, "from");
+
+        if (!from)
+                return takeover_follow(w, limits, reterr);
+
+        w->taken_over_from = strdup(from);
+        if (!w->taken_over_from)
+                return -ENOMEM;
+        if (!former_host(w))
+                return fail(reterr, -EBADMSG, "%s is not a host of job %s", from, w->job);
+        return txn_recall(w->transaction, "fenced") ? 0 : take_over(w, limits, reterr);
+}
+
+#if DHETCD_FAILPOINTS
+void takeover_failpoints(FILE *out) {
+        static const char *const points[] = { "before-intent", "after-intent", "first", "done" };
+
+        for (int promoted = 0; promoted < 2; promoted++)
+                for (size_t i = 0; i < ELEMENTSOF(points); i++)
+                        fprintf(out, "%stakeover.fence.%s\n", promoted ? "promoted:" : "", points[i]);
+}
+#endif

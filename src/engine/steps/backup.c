@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A snapshot of etcd's data, streamed from a healthy voter that is no leader where there is one. It is kept: the last
+ * resort where a quorum is lost. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "disk/backup/backup-file.h"
+#include "disk/backup/backup-store.h"
+#include "engine/backup/configuration.h"
+#include "engine/cluster/cluster.h"
+#include "inspect/gather.h"
+#include "steps.h"
+
+#define BYTES_PER_SEC (50U << 20) /* for the forecast */
+#define PROGRESS_INTERVAL USEC_PER_SEC
+#define GROWTH (64U << 20) /* of a database while it is read, beside its doubling */
+
+typedef struct Pace {
+        Work *w;
+        uint64_t begun, reported; /* CLOCK_BOOTTIME */
+} Pace;
+
+static int on_progress(uint64_t done, uint64_t remaining, void *userdata) {
+        uint64_t now = now_boot();
+        Pace *p = userdata;
+
+        if (done > 2 * p->w->db_size + GROWTH)
+                return -EFBIG;
+        if (now - p->begun > p->w->config->sync_timeout_usec)
+                return -ETIME; /* no -ETIMEDOUT, after which it is tried again */
+        if (now - p->reported < PROGRESS_INTERVAL)
+                return 0;
+        p->reported = now;
+        work_progress_of(p->w, NULL,
+                         &(Progress){ .done = done,
+                                      .total = done + remaining,
+                                      .rate = done * USEC_PER_SEC / (now - p->begun),
+                                      .what = "bytes" },
+                         "%" PRIu64 " of %" PRIu64 " MiB", done >> 20, (done + remaining) >> 20);
+        return 0;
+}
+
+/* Chooses a working voter whose data is not known to differ: one that is up to date before one that lags, and a
+ * follower before the leader, which has the most to do. */
+static int find_source(Work *w, Host **ret, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        unsigned best = 0;
+        int r;
+
+        r = view_gather_members(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const ViewMember *m = view_member_by_id(&v, h->member_id);
+                unsigned rank = 1;
+
+                if (!member_works(m) || h->diverged)
+                        continue;
+                if (m->lag <= VOTER_LAG_MAX)
+                        rank = m->id == v.cluster.leader ? 2 : 3;
+                if (rank >= best) {
+                        best = rank;
+                        *ret = h;
+                }
+        }
+        if (best == 0)
+                return fail(reterr, -EHOSTDOWN,
+                            "no member that has the cluster's data has a leader; see: dhetcd doctor");
+        return 0;
+}
+
+typedef struct Saving {
+        char *folder, *path;
+        EtcdSnapshot snapshot;
+        EtcdStatus before; /* the snapshot does not say its revision: it has what was applied then, or more */
+        Host *source;
+} Saving;
+
+static void saving_done(Saving *s) {
+        free(s->folder);
+        free(s->path);
+        etcd_status_done(&s->before);
+}
+
+static int save_data(Work *w, void *userdata, char **reterr) {
+        Pace pace = { w, now_boot(), now_boot() };
+        Saving *s = userdata;
+        int r;
+
+        r = find_source(w, &s->source, reterr);
+        if (r < 0)
+                return r;
+        etcd_status_done(&s->before);
+        r = etcd_status(w->etcd, s->source->client_url, ETCD_TIMEOUT, &s->before, reterr);
+        if (r < 0)
+                return r;
+        r = etcd_snapshot(w->etcd, s->source->client_url, s->path, w->config->step_timeout_usec, on_progress, &pace,
+                          &s->snapshot, reterr);
+        if (r < 0)
+                return r;
+
+        w->copy_rate = s->snapshot.bytes * USEC_PER_SEC / (now_boot() - pace.begun + 1) + 1;
+        return 0;
+}
+
+static int choose_folder(const Work *w, Saving *s, char **reterr) {
+        int r = 0;
+
+        if (w->config->backup_directory)
+                r = backup_store_make_folder(DHETCD_STATE_DIR, w->config->backup_directory, w->job, &s->folder, reterr);
+        else
+                s->folder = strdup(w->dir);
+        if (r < 0)
+                return r;
+
+        s->path = s->folder ? format("%s/" BACKUP_SNAPSHOT, s->folder) : NULL;
+        return s->path ? 0 : -ENOMEM;
+}
+
+/* A backup on another file system is found by a link in its job's folder. */
+static int link_from_job(const Work *w, const Saving *s, char **reterr) {
+        _cleanup_free_ char *link = format("%s/" BACKUP_SNAPSHOT, w->dir);
+        int r;
+
+        if (!link)
+                return -ENOMEM;
+        if (streq(link, s->path))
+                return 0;
+
+        r = symlink(s->path, link) < 0 && errno != EEXIST ? -errno : fsync_parent(link);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be created: %s", link, strerror(-r));
+        return 0;
+}
+
+/* etcd's data is worth keeping by itself, so a backup without the configuration fails no job. */
+static int save_configuration(Work *w, const Saving *s) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = configuration_save(w, s->folder, &s->snapshot, s->before.cluster_id, &why);
+        if (r == -ECANCELED || r == -ENOMEM)
+                return r;
+        if (r < 0)
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "The backup has etcd's data only, without configuration and passwords: %s",
+                           error_text(why, r));
+        return 0;
+}
+
+static int backup_apply(void *world, char **reterr) {
+        _cleanup_(saving_done) Saving s = {};
+        Work *w = world;
+        int r;
+
+        r = choose_folder(w, &s, reterr);
+        if (r < 0)
+                return r;
+
+        work_begin_next_step(w);
+        r = cluster_persist(w, save_data, &s, reterr);
+        if (r < 0)
+                return r;
+        r = link_from_job(w, &s, reterr);
+        if (r < 0)
+                return r;
+
+        work_progress_of(w, s.source, &(Progress){},
+                         "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
+                         s.snapshot.bytes >> 10, s.source->address, s.path, s.before.revision, s.snapshot.sha256);
+        r = txn_remember(w->transaction, "backup",
+                         json_pack("{ss sI sI ss sI}", "path", s.path, "bytes", (json_int_t) s.snapshot.bytes,
+                                   "revision", (json_int_t) s.before.revision, "sha256", s.snapshot.sha256, "usec",
+                                   (json_int_t) now_real()),
+                         reterr);
+        if (r < 0)
+                return r;
+        return save_configuration(w, &s);
+}
+
+static void backup_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->seconds = 1 + (unsigned) (w->db_size / BYTES_PER_SEC);
+        f->why = "the backup is kept, even after a rollback";
+}
+
+const Step step_backup = {
+        .name = "backup",
+        .title = "Saving a backup of etcd's data",
+        .asks = CHANGES_THIS_HOST,
+        .foresee = backup_foresee,
+        .apply = backup_apply,
+};

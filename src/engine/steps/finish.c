@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Page, steps 6 and 7: every config.yaml lists all members, with the state "new"; the clients and the package of every
+ * host know the members' endpoints and certificates; CAs that dhetcd added and no member needs are dropped. All of it
+ * is for later starts and for clients: a running etcd reads none of it. Every other byte stays. */
+
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "finish.h"
+#include "nodes.h"
+#include "steps.h"
+
+/* Also of one that is lost: it is a member. */
+static json_t *addresses_of_nodes(Work *w) {
+        json_t *list = json_array();
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->number > 0 && !host_leaves(h))
+                        (void) json_array_append_new(list, json_string(h->address));
+        return list;
+}
+
+/* On the host of a member that leaves, an endpoint on the loopback interface is that member. */
+static void add_loopback_names(json_t *membership) {
+        static const char *const loopback[] = { "localhost", "127.0.0.1", "::1" };
+        json_t *names = json_object_get(json_array_get(json_object_get(membership, "left"), 0), "names");
+
+        for (size_t i = 0; i < ELEMENTSOF(loopback); i++)
+                (void) json_array_append_new(names, json_string(loopback[i]));
+}
+
+/* A request, with the JSON that it borrows. */
+typedef struct Finish {
+        ConfigureRequest request;
+        json_t *membership, *clients, *values;
+} Finish;
+
+static void finish_done(Finish *f) {
+        json_decref(f->membership);
+        json_decref(f->clients);
+        json_decref(f->values);
+}
+
+static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
+        _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
+        int r;
+
+        r = nodes_membership(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, &ret->membership);
+        if (r < 0)
+                return r;
+        if (host_leaves(h))
+                add_loopback_names(ret->membership);
+
+        if (h->number > 0 && !host_leaves(h)) {
+                ret->values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+                if (!ret->values)
+                        return -ENOMEM;
+        }
+
+        ret->request = (ConfigureRequest){ .membership = ret->membership, .values = ret->values };
+        if (!job_traits(w->request->kind)->adds) {
+                ret->request.without = w->request->old;
+                return 0;
+        }
+
+        ret->request.clients = ret->clients = addresses_of_nodes(w);
+        ret->request.check = check;
+        ret->request.renew = h->joins > 0;
+        ret->request.made = h->this_host ? step_generate.name : NULL;
+        return ret->clients ? 0 : -ENOMEM;
+}
+
+int finish_request(Work *w, const Host *h, json_t **ret) {
+        _cleanup_(finish_done) Finish f = {};
+        int r;
+
+        r = make_request(w, h, /* check= */ false, &f);
+        if (r < 0)
+                return r;
+
+        *ret = configure_request_write(&f.request);
+        return *ret ? 0 : -ENOMEM;
+}
+
+int finish_host(Work *w, Host *h, bool check, char **reterr) {
+        _cleanup_(finish_done) Finish f = {};
+        int r;
+
+        if (w->request->kind == JOB_REPAIR) /* it has no new members to announce */
+                return 0;
+        r = make_request(w, h, check, &f);
+        if (r < 0)
+                return r;
+        return host_configure(h->client, w->job, check ? step_unpack.name : step_finish.name, &f.request, CALL_TIMEOUT,
+                              reterr);
+}
+
+void finish_stand_by(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                host_standby(h->client, w->job, step_finish.name, HOST_METHOD(Configure), CALL_TIMEOUT);
+}
+
+static int apply_to_host(Work *w, Host *h, char **reterr) {
+        return finish_host(w, h, /* check= */ false, reterr);
+}
+
+/* A worker that recovers the job has no facts yet. */
+static bool lacks_certificates(const Work *w, const Host *h) {
+        return h->number > 0 && !host_leaves(h) && !h->facts.tls;
+}
+
+static int finish_apply(void *world, char **reterr) {
+        int r;
+
+        r = on_hosts(world, lacks_certificates, describe_host, reterr);
+        if (r < 0)
+                return r;
+        return on_hosts(world, NULL, apply_to_host, reterr);
+}
+
+static void finish_foresee(void *world, StepForecast *f) {
+        f->why = "a running etcd does not read these files, so no restart is needed";
+}
+
+const Step step_finish = {
+        .name = "finish",
+        .title = "Updating the list of members on every host and its clients",
+        .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
+        .undoes = "only by \"dhetcd rollback\": every host gets its old files back",
+        .foresee = finish_foresee,
+        .apply = finish_apply,
+};

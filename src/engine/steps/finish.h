@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "engine/work.h"
+
+/* Configures a host once all new nodes vote; with `check`, only checks that it could. Safe to call from on_hosts(). */
+int finish_host(Work *w, Host *h, bool check, char **reterr) _must_check_;
+
+/* Returns the request that finish_host() sends to Configure, for a job that adds or removes. It holds the members'
+ * certificates as their facts have them now; no other thread may refresh those meanwhile. Caller frees. */
+int finish_request(Work *w, const Host *h, json_t **ret) _must_check_;
+
+/* Announces the step "finish" to all hosts, some seconds before it. */
+void finish_stand_by(Work *w);

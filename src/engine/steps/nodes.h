@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Tells a host who is in the cluster, in the form of deephaven/clients/membership.h. These functions only read the
+ * roster, so they may be called from on_hosts() as long as no other thread refreshes a host's facts. */
+
+#include "engine/work.h"
+
+typedef enum NodesMoment {
+        NODES_DURING_JOB, /* a member that leaves still counts, and the new nodes have no certificates yet */
+        NODES_REHEARSAL,  /* as after the job, but the new nodes have no certificates yet */
+        NODES_AFTER_JOB,
+} NodesMoment;
+
+/* Returns the membership of a request, by the roster and the hosts' facts. Caller frees. */
+int nodes_membership(const Work *w, NodesMoment moment, json_t **ret) _must_check_;
+
+/* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
+int nodes_of_survivor(const Work *w, const Host *own, json_t **ret) _must_check_;

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Page, steps 6 and 7: the members are restarted, here one at a time and the leader last. etcd ignores initial-cluster
+ * once it has data, so nobody gains anything by it: it is done only where restart=always asks for the page to the
+ * letter. */
+
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "steps.h"
+
+static int restart_check(void *world, char **reterr) {
+        const Work *w = world;
+
+        return w->request->restart_always ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
+}
+
+static bool wanted(Work *w, const Host *h) {
+        return true;
+}
+
+static int restart_apply(void *world, char **reterr) {
+        return cluster_rolling_restart(world, step_restart.name, wanted, reterr);
+}
+
+static void restart_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->skipped = !w->request->restart_always;
+        f->restarts = w->request->restart_always ? CHANGES_MEMBERS | CHANGES_NEW : 0;
+        f->why = w->request->restart_always ? "restart=always: one at a time; the leader comes last, after it has "
+                                              "transferred the leadership"
+                                            : "a running etcd does not read the changed files";
+}
+
+const Step step_restart = {
+        .name = "restart",
+        .title = "Restarting members one at a time",
+        .asks = CHANGES_MEMBERS | CHANGES_NEW,
+        .foresee = restart_foresee,
+        .check = restart_check,
+        .apply = restart_apply,
+};

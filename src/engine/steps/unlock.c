@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The snapshot before it is what the job leaves: when the job is rolled back one day, all must still be so. How it
+ * differs from the first one, and who is a member now, is kept for whoever reads the report. */
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/recover/lost-host.h"
+#include "engine/recover/undo-job.h"
+#include "steps.h"
+
+/* ---- for the report ---- */
+
+/* The addresses of the plan's hosts that are members now. */
+static int note_members(Work *w, char **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        _cleanup_json_ json_t *list = json_array();
+        int r = list ? cluster_members(w, &members, reterr) : -ENOMEM;
+
+        if (r < 0)
+                return r;
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (etcd_members_find_peer(members, h->peer_url) &&
+                    json_array_append_new(list, json_string(h->address)) < 0)
+                        return -ENOMEM;
+        return txn_remember(w->transaction, "members", json_incref(list), reterr);
+}
+
+static int ask_changes(Work *w, Host *h, char **reterr) {
+        /* The step takes no snapshot of a host that has left the cluster. */
+        if (!work_changes(&step_unlock, h)) {
+                int r = snapshot_host(w, h, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return host_changes(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &h->changes, reterr);
+}
+
+/* { ADDRESS: as host_changes() has it } */
+static int write_changes_file(Work *w, const char *path, char **reterr) {
+        _cleanup_json_ json_t *changes = json_object();
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (h->changes && json_object_set(changes, h->address, h->changes) < 0)
+                        return -ENOMEM;
+        return json_file_write(path, changes, reterr);
+}
+
+static int note_result(Work *w, char **reterr) {
+        _cleanup_free_ char *path = format("%s/" DHETCD_CHANGES_FILE, w->dir);
+        int r, k;
+
+        if (!path || path_exists(path) != 0)
+                return path ? 0 : -ENOMEM;
+        r = note_members(w, reterr);
+        k = on_hosts(w, NULL, ask_changes, r < 0 ? NULL : reterr);
+        if (r >= 0)
+                r = k;
+        k = write_changes_file(w, path, r < 0 ? NULL : reterr);
+        return r < 0 ? r : k;
+}
+
+/* ---- the step ---- */
+
+/* Comes before the snapshot, which has to show each host as the job leaves it. */
+static int unlock_check(void *world, char **reterr) {
+        int r = lost_host_catch_up(world, reterr);
+
+        return r < 0 ? r : 1;
+}
+
+static int unlock_apply(void *world, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        Work *w = world;
+        int r;
+
+        relay_scripts(w);
+        r = note_result(w, &why);
+
+        if (r < 0) /* nothing depends on it */
+                work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, NULL, "The report of this job is incomplete: %s",
+                           error_text(why, r));
+        return release_hosts(w, reterr);
+}
+
+const Step step_unlock = {
+        .name = "unlock",
+        .title = "Unlocking every host",
+        .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
+        .check = unlock_check,
+        .apply = unlock_apply,
+};

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The window of a job that may not go on for ever (--until): what is not promoted by its end is rolled back, and no
+ * step is begun when the promotion could not be reached in it. After the promotion there is no end: it only goes
+ * forward. */
+
+#include "work.h"
+
+/* How long `step` and all that follow it up to the last promotion take, as the steps foresee it; 0 for those behind it.
+ * Microseconds. */
+uint64_t window_needed(Work *w, const char *step);
+
+/* Returns -ETIME if the time needed exceeds the rest of the window. */
+int window_check(Work *w, const char *step, char **reterr) _must_check_;
+
+/* Schedules SIGTERM for this process at the window's end, as if the operator canceled then. */
+int window_arm(const Work *w) _must_check_;
+
+/* Why the transaction was canceled, as a sentence that the caller frees; NULL where it was not the window's end. */
+char *window_canceled(const Work *w);

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What surrounds the steps of a job: snapshots before each, and the journal. */
+
+#include "basic/error.h"
+#include "engine/cluster/quorum.h"
+#include "engine/recover/lost-host.h"
+#include "engine/recover/undo-job.h"
+#include "engine/steps/verify.h"
+#include "hosts.h"
+#include "kinds/install/left-to-do.h"
+#include "kinds/rehearse/problems.h"
+#include "kinds/remove/remove.h"
+#include "systemd/host-state.h"
+#include "window.h"
+#include "work.h"
+
+static void set_current_step(void *world, const Step *step, unsigned index, unsigned count) {
+        Work *w = world;
+
+        w->step = step;
+        w->reporter.step_index = index;
+        w->reporter.step_count = count;
+        w->reporter.step_begun = now_boot();
+}
+
+static int snapshot_before(Work *w, Host *h, char **reterr) {
+        int r = snapshot_host(w, h, reterr);
+
+        return r < 0 ? fail_prefix(reterr, r, "the snapshot before \"%s\" failed", w->step->name) : 0;
+}
+
+static bool is_changed(const Work *w, const Host *h) {
+        return work_changes(w->step, h);
+}
+
+static int snapshot_hosts(void *world, const Step *step, json_t *digests, char **reterr) {
+        Work *w = world;
+        int r = on_hosts(w, is_changed, snapshot_before, reterr);
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (r >= 0 && work_changes(step, h) &&
+                    json_object_set_new(digests, h->address, json_string(h->digest)) < 0)
+                        r = -ENOMEM;
+        return r;
+}
+
+static int undo_commit(void *world, char **reterr) {
+        Work *w = world;
+        const Plan *plan = plan_of(w->request->kind);
+
+        return plan->undo_commit ? plan->undo_commit(w, reterr) : 0;
+}
+
+static int undo(void *world, char **reterr) {
+        return undo_hosts(world, reterr);
+}
+
+static const struct {
+        const char *phase;
+        EventKind event;
+        int priority;
+} phases[] = {
+        [TXN_PHASE_INTENT] = { "intent", EVENT_STEP_STARTED, LOG_DEBUG },
+        [TXN_PHASE_DONE] = { "done", EVENT_STEP_DONE, LOG_INFO },
+        [TXN_PHASE_SKIPPED] = { "skipped", EVENT_STEP_SKIPPED, LOG_INFO },
+        [TXN_PHASE_FAILED] = { "failed", EVENT_STEP_FAILED, LOG_ERR },
+        [TXN_PHASE_UNDO] = { "undo", EVENT_STEP_UNDOING, LOG_NOTICE },
+        [TXN_PHASE_UNDONE] = { "undone", EVENT_STEP_UNDONE, LOG_NOTICE },
+        [TXN_PHASE_UNDO_FAILED] = { "undo-failed", EVENT_UNDO_FAILED, LOG_ERR },
+        [TXN_PHASE_RETRY] = { "retry", EVENT_STEP_RETRIED, LOG_WARNING },
+};
+
+/* What a step does, and for which of several nodes. */
+static char *describe_step(const Work *w, const Step *s) {
+        const char *node = s->node > 0 && w->request->nodes[1] ? w->request->nodes[s->node - 1] : NULL;
+
+        return format("%s%s%s%s", s->title, node ? " (" : "", node ?: "", node ? ")" : "");
+}
+
+static char *describe_phase(const Work *w, const TxnReport *report) {
+        _cleanup_free_ char *title = describe_step(w, report->step);
+        const char *why = report->why, *colon = why ? ": " : "";
+        char span[32];
+
+        switch (report->phase) {
+        case TXN_PHASE_INTENT:
+                return TAKE_PTR(title);
+        case TXN_PHASE_DONE:
+                span_to_string(now_boot() - w->reporter.step_begun, span);
+                return format("%s took %s", title ?: report->step->name, span);
+        case TXN_PHASE_UNDO:
+                return strdup("rolling back the whole job");
+        case TXN_PHASE_UNDO_FAILED:
+                return format("the rollback failed, and is retried%s%s", colon, why ?: "");
+        case TXN_PHASE_RETRY:
+                return format("failed, and is retried%s%s", colon, why ?: "");
+        default:
+                return format("%s%s%s", phases[report->phase].phase, colon, why ?: "");
+        }
+}
+
+/* What a step that is tried again waits for is shown until it is done, or has something else to report. */
+static void show_step(Work *w, const TxnReport *report, const char *what) {
+        bool waits = report->phase == TXN_PHASE_RETRY || report->phase == TXN_PHASE_UNDO_FAILED;
+        _cleanup_free_ char *text = waits ? waiting_text(report->since, report->until, report->why) : NULL;
+
+        w->reporter.undoing = w->reporter.undoing || report->phase == TXN_PHASE_UNDO;
+        if (report->phase != TXN_PHASE_INTENT || !report->again)
+                work_status(w, text ?: what);
+}
+
+static void report(void *world, const TxnReport *report) {
+        _cleanup_free_ char *text = NULL;
+        EventContext context;
+        Work *w = world;
+        int priority;
+
+        if (report->phase == TXN_PHASE_END) /* dhetcdd logs it */
+                return;
+        text = describe_phase(w, report);
+        w->reporter.phase = phases[report->phase].phase;
+        context = work_context(w, NULL);
+        context.error = report->error;
+        if (report->phase == TXN_PHASE_INTENT)
+                context.job = NULL; /* people read how the step ended; this is for programs, as a line of our unit */
+        priority = phases[report->phase].priority;
+        if (report->again && priority < LOG_INFO)
+                priority = LOG_INFO;
+        work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->reporter.phase);
+        show_step(w, report, text ?: w->reporter.phase);
+}
+
+static void pause_before_retry(void *world, uint64_t usec) {
+        int r = work_sleep(world, usec);
+
+        (void) r; /* nothing cancels any more */
+}
+
+static char *missing(void *world) {
+        Work *w = world;
+        const Plan *plan = plan_of(w->request->kind);
+        char *text = plan->missing ? plan->missing(w) : NULL;
+
+        left_to_do_report(w);
+        if (text)
+                return text;
+        if (txn_is_back(w->transaction))
+                return replace_missing(w);
+        return lost_host_missing(w) ?: verify_failure(w);
+}
+
+static bool going_down(void *world) {
+        return host_goes_down();
+}
+
+/* What is left of a job whose nodes are members already: the installer's run. */
+static int may_begin(void *world, const Step *step, char **reterr) {
+        const Work *w = world;
+        int r;
+
+        if (w->present && !step->abandon)
+                return skip_step(reterr, "the nodes are already members of the cluster");
+        if (w->needless)
+                return skip_step(reterr, w->needless);
+        r = window_check(world, step->name, reterr);
+        return r < 0 ? r : 1;
+}
+
+static char *canceled(void *world) {
+        return window_canceled(world);
+}
+
+/* A rehearsal ends as the addition would. */
+static bool is_refusal(void *world) {
+        return problems_refuse_addition(world);
+}
+
+static char *advice(void *world) {
+        return quorum_advice(world);
+}
+
+const TxnOps work_ops = {
+        .enter = set_current_step,
+        .snapshot = snapshot_hosts,
+        .undo_commit = undo_commit,
+        .undo = undo,
+        .no_cancel = work_no_cancel,
+        .report = report,
+        .pause = pause_before_retry,
+        .going_down = going_down,
+        .advice = advice,
+        .give_up = lost_host_give_up,
+        .missing = missing,
+        .may_begin = may_begin,
+        .canceled = canceled,
+        .is_refusal = is_refusal,
+};

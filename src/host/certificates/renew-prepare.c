@@ -1,0 +1,380 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Pairs each certificate of this host with its successor in the delivered package. The layout of the package's server
+ * half is not documented, so the vendor's packager unpacks it on copies, and its config.yaml names the files. */
+
+#include "renew.h"
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
+#include "deephaven/tls/package-tls.h"
+#include "host/clients/client-folder.h"
+#include "host/edit-config.h"
+#include "host/scripts/script.h"
+#include "key-pair.h"
+#include "protocol/method-files.h"
+
+#define CLOCK_MARGIN_SECONDS 5
+
+char *renewal_path(const Call *c) {
+        return format("%s/" PACKAGE_FOLDER "/renewal.json", c->dir);
+}
+
+/* ---- the member ---- */
+
+static int point_to_copy(const Stage *s, char **path, char **reterr) {
+        char *copy;
+        int r;
+
+        if (!*path)
+                return 0;
+
+        r = stage_path(s, *path, &copy, reterr);
+        if (r < 0)
+                return r;
+
+        free(*path);
+        *path = copy;
+        return 0;
+}
+
+static int point_to_copies(const Stage *s, ConfigYaml *c, char **reterr) {
+        char **paths[] = { &c->client.cert_file, &c->client.key_file, &c->client.trusted_ca_file,
+                           &c->peer.cert_file,   &c->peer.key_file,   &c->peer.trusted_ca_file };
+
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
+                int r = point_to_copy(s, paths[i], reterr);
+
+                if (r == -EXDEV)
+                        return fail_prefix(reterr, r,
+                                           "only certificates that config_generator.sh has installed are replaced");
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* Reads the copy of config.yaml. The paths of its certificates and keys become those of their copies. */
+static int read_staged_config(const Stage *s, ConfigYaml **ret, char **reterr) {
+        _cleanup_free_ char *path = NULL;
+        int r;
+
+        r = stage_path(s, DH_ETCD_CONFIG, &path, reterr);
+        if (r < 0)
+                return r;
+
+        r = config_yaml_read(path, ret, reterr);
+        if (r < 0)
+                return r;
+
+        return point_to_copies(s, *ret, reterr);
+}
+
+/* *ret stays NULL for a port with auto-tls. */
+static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port, json_t **ret, char **reterr) {
+        bool trusted =
+                streq(port->cert_file, c->peer.trusted_ca_file) || streq(port->cert_file, c->client.trusted_ca_file);
+        int r;
+
+        if (!port->cert_file || !port->key_file)
+                return 0;
+
+        r = key_pair_open(s, port->cert_file, port->key_file, ret, reterr);
+        if (r < 0)
+                return r;
+
+        return json_object_set_new(*ret, "trusted", json_boolean(trusted)) < 0 ? -ENOMEM : 0;
+}
+
+static int complete_port(json_t *pair, const ConfigTls *port, char **reterr) {
+        _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
+        _cleanup_certificates_ Certificates chain = {};
+        time_t soon = time(NULL) + CLOCK_MARGIN_SECONDS;
+        int r;
+
+        if (!pair)
+                return 0;
+        if (!port->cert_file || !port->key_file)
+                return fail(reterr, -ENOKEY, "the package has no replacement for %s", json_get_string(pair, "cert"));
+
+        r = read_pem_copy(port->cert_file, &cert, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_pem_copy(port->key_file, &key, reterr);
+        if (r < 0)
+                return r;
+
+        r = key_pair_set_new(pair, cert, key, reterr);
+        if (r < 0)
+                return r;
+
+        r = certificates_parse(cert, &chain, reterr);
+        if (r < 0)
+                return r;
+        if (X509_cmp_time(X509_get0_notBefore(chain.items[0]), &soon) > 0)
+                return fail(
+                        reterr, -ETIME,
+                        "the new certificate is not valid yet by this host's clock. Set the clocks; see: timedatectl");
+        return 0;
+}
+
+static bool is_same(const json_t *a, const json_t *b, const char *key) {
+        return streq(json_get_string(a, key), json_get_string(b, key));
+}
+
+static int add_member_pairs(json_t *pairs, json_t *client, json_t *peer, char **reterr) {
+        if (!client)
+                return fail(reterr, -ENOKEY, "%s names no cert-file and key-file for clients", DH_ETCD_CONFIG);
+        if (json_array_append(pairs, client) < 0)
+                return -ENOMEM;
+        if (!peer || json_equal(client, peer))
+                return 0;
+        if (is_same(client, peer, "cert") || is_same(client, peer, "key"))
+                return fail(reterr, -EUCLEAN,
+                            "both ports use %s, but config_generator.sh generates a certificate for each. Give the "
+                            "peer port its own copies of the certificate and key in %s",
+                            json_get_string(peer, "key"), DH_ETCD_CONFIG);
+
+        return json_array_append(pairs, peer) < 0 ? -ENOMEM : 0;
+}
+
+static int check_authorities(const ClientFolders *folders, const json_t *pair, char **reterr) {
+        _cleanup_certificates_ Certificates old = {}, new = {};
+        int r;
+
+        r = certificates_parse(json_get_string(pair, "old"), &old, reterr);
+        if (r < 0)
+                return r;
+
+        r = certificates_parse(json_get_string(pair, "new_cert"), &new, reterr);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < folders->n; i++) {
+                const ClientFile *authority = &folders->items[i].authority;
+
+                if (authority->text && chain_has_authority(&old, authority->text) &&
+                    !chain_has_authority(&new, authority->text))
+                        return fail(reterr, -EKEYREJECTED,
+                                    "the new certificate is not valid for the name in %s, so that client would be "
+                                    "locked out. Make config_generator.sh put that name into the servers' certificates",
+                                    authority->path);
+        }
+        return 0;
+}
+
+static int unpack_server(const Call *c, const Stage *s, char **reterr) {
+        static const char program[] = DH_CONFIG_PACKAGER;
+        const char *const argv[] = { program, "etcd", "unpackage-server", c->request.renew.number, NULL };
+        _cleanup_free_ char *package = call_package_path(c);
+
+        if (!package)
+                return -ENOMEM;
+        return script_run(c, &(Script){ .name = "unpackage-server", .argv = argv, .package = package, .stage = s },
+                          reterr);
+}
+
+static int prepare_member(const Call *c, const Stage *s, const ClientFolders *folders, json_t *renewal, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *old = NULL, *new = NULL;
+        _cleanup_json_ json_t *client = NULL, *peer = NULL;
+        json_t *tls;
+        int r;
+
+        r = read_staged_config(s, &old, reterr);
+        if (r < 0)
+                return r;
+
+        r = open_port(s, old, &old->client, &client, reterr);
+        if (r < 0)
+                return r;
+
+        r = open_port(s, old, &old->peer, &peer, reterr);
+        if (r < 0)
+                return r;
+
+        r = unpack_server(c, s, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_staged_config(s, &new, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "after config_packager.sh");
+
+        r = complete_port(client, &new->client, reterr);
+        if (r < 0)
+                return r;
+
+        r = complete_port(peer, &new->peer, reterr);
+        if (r < 0)
+                return r;
+
+        r = add_member_pairs(json_object_get(renewal, "member"), client, peer, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_authorities(folders, client, reterr);
+        if (r < 0)
+                return r;
+
+        if (!peer) /* the member keeps auto-tls */
+                free(TAKE_PTR(new->peer.cert_file));
+        tls = member_tls_describe(new, /* ca_file= */ NULL);
+        return json_object_set_new(json_object_get(renewal, "answer"), "tls", tls) < 0 ? -ENOMEM : 0;
+}
+
+/* ---- the clients ---- */
+
+static bool members_accept(const Membership *m, const Certificates *chain) {
+        for (size_t i = 0; i < m->n_nodes; i++)
+                if (certificates_find_anchor(&m->nodes[i].tls.client.trust, chain))
+                        return true;
+        return false;
+}
+
+static bool is_successor(const char *text, X509 *old) {
+        _cleanup_certificates_ Certificates chain = {};
+
+        return certificates_parse(text, &chain, NULL) >= 0 && chain.n > 0 &&
+               X509_NAME_cmp(X509_get_subject_name(chain.items[0]), X509_get_subject_name(old)) == 0 &&
+               X509_NAME_cmp(X509_get_issuer_name(chain.items[0]), X509_get_issuer_name(old)) == 0;
+}
+
+/* "…/cert.pem" has its key in "…/key.pem". */
+static const PackageEntry *key_beside(const PackageArchive *p, const PackageEntry *cert) {
+        const char *name = package_client_file(cert);
+        _cleanup_free_ char *path = format("%.*skey%s", (int) (name - cert->path), cert->path, name + strlen("cert"));
+
+        for (size_t i = 0; i < p->n; i++)
+                if (streq(p->entries[i].path, path))
+                        return package_entry_follow(p, p->entries + i);
+        return NULL;
+}
+
+/* A folder belongs to another account. It gets a user's new key only if it has one that etcd accepts for that user. */
+static bool find_successor(const PackageArchive *p, const Membership *m, json_t *pair) {
+        _cleanup_certificates_ Certificates old = {};
+
+        if (certificates_parse(json_get_string(pair, "old"), &old, NULL) < 0 || !members_accept(m, &old))
+                return false;
+
+        for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++) {
+                const char *name = package_client_file(e);
+                const PackageEntry *cert, *key;
+
+                if (!streq(name, "cert") && !streq(name, "cert.pem"))
+                        continue;
+
+                cert = package_entry_follow(p, e);
+                key = key_beside(p, e);
+                if (cert && key && is_successor(cert->data, old.items[0]))
+                        return key_pair_set_new(pair, cert->data, key->data, NULL) >= 0;
+        }
+        return false;
+}
+
+/* Returns -ENOENT if the folder has no certificate of that name. */
+static int open_folder(const Stage *s, const char *folder, const char *suffix, json_t **ret) {
+        _cleanup_free_ char *cert = format("%s/%s/cert%s", DH_CLIENT_DIR, folder, suffix),
+                            *key = format("%s/%s/key%s", DH_CLIENT_DIR, folder, suffix), *cert_copy = NULL,
+                            *key_copy = NULL;
+        int r;
+
+        if (!cert || !key)
+                return -ENOMEM;
+
+        r = stage_path_of_account(s, cert, &cert_copy, NULL);
+        if (r < 0)
+                return r;
+
+        r = stage_path_of_account(s, key, &key_copy, NULL);
+        if (r < 0)
+                return r;
+
+        return key_pair_open(s, cert_copy, key_copy, ret, NULL);
+}
+
+/* Lists the folder among those whose certificate is not renewed. */
+static int keep_folder(json_t *renewal, const char *folder) {
+        (void) json_array_append_new(json_object_get(json_object_get(renewal, "answer"), "kept"), json_string(folder));
+        return 0;
+}
+
+static int prepare_folder(const Stage *s, const PackageArchive *p, const Membership *m, const char *folder,
+                          json_t *renewal) {
+        json_t *pairs = json_object_get(renewal, "clients");
+        _cleanup_json_ json_t *pair = NULL;
+        int r;
+
+        r = open_folder(s, folder, "", &pair);
+        if (r == -ENOENT)
+                r = open_folder(s, folder, ".pem", &pair);
+        if (r == -ENOENT)
+                return 0;
+        if (r == -ENOMEM)
+                return r;
+        if (r < 0)
+                return keep_folder(renewal, folder);
+
+        if (json_find(pairs, "cert", json_get_string(pair, "cert")))
+                return 0; /* folders share the files by links */
+        if (json_find(pairs, "key", json_get_string(pair, "key")) || !find_successor(p, m, pair))
+                return keep_folder(renewal, folder);
+
+        return json_array_append(pairs, pair) < 0 ? -ENOMEM : 0;
+}
+
+static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *folders, json_t *renewal,
+                           char **reterr) {
+        _cleanup_(package_archive_freep) PackageArchive *package = NULL;
+        _cleanup_(membership_done) Membership membership = {};
+        _cleanup_free_ char *path = call_package_path(c);
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+
+        r = package_archive_read_file(path, &package, reterr);
+        if (r < 0)
+                return r;
+
+        r = membership_parse(c->request.renew.membership, &membership, reterr);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < folders->n; i++) {
+                r = prepare_folder(s, package, &membership, folders->items[i].name, renewal);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
+        _cleanup_json_ json_t *renewal =
+                json_pack("{s[] s[] sO* s{s[]}}", "member", "clients", "members",
+                          json_object_get(c->request.renew.membership, "members"), "answer", "kept");
+        _cleanup_(client_folders_done) ClientFolders folders = {};
+        _cleanup_free_ char *path = renewal_path(c);
+        int r;
+
+        if (!renewal || !path)
+                return -ENOMEM;
+
+        r = client_folders_read(s, &folders, reterr);
+        if (r < 0)
+                return r;
+
+        r = prepare_clients(c, s, &folders, renewal, reterr); /* it checks the package, before the packager sees it */
+        if (r < 0)
+                return r;
+
+        r = c->request.renew.number ? prepare_member(c, s, &folders, renewal, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        return json_file_write(path, renewal, reterr);
+}

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* OwnDataDirectory: the data directory and what is in it becomes etcd's, as the vendor's page asks, though it is in
+ * use. Whom every entry that is changed belonged to is written down first, for the undo, below. */
+
+#include "own-data-directory.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+#include "disk/data-owner.h"
+#include "disk/data-path.h"
+#include "protocol/method-files.h"
+
+#define CHANGES_MAX 1000U
+
+typedef struct Owners {
+        const Call *call;
+        json_t *entries; /* path: [uid, gid], of before */
+        bool back;
+} Owners;
+
+/* What is etcd's already keeps the group that etcd runs with. */
+static gid_t wanted_gid(const Call *c, const char *path, const struct stat *st) {
+        return *path && st->st_uid == c->admin.etcd_uid ? st->st_gid : c->admin.gid;
+}
+
+static json_t *ids_of(const struct stat *st) {
+        return json_pack("[II]", (json_int_t) st->st_uid, (json_int_t) st->st_gid);
+}
+
+/* Something that has a second name elsewhere, or is no file, is not etcd's to be given. */
+static int collect(int fd, const char *path, const struct stat *st, void *userdata) {
+        Owners *o = userdata;
+
+        if (st->st_uid == o->call->admin.etcd_uid && st->st_gid == wanted_gid(o->call, path, st))
+                return 0;
+        if (!S_ISDIR(st->st_mode) && !(S_ISREG(st->st_mode) && st->st_nlink == 1))
+                return -EPERM;
+        if (json_object_size(o->entries) >= CHANGES_MAX)
+                return -E2BIG;
+        return json_object_set_new(o->entries, path, ids_of(st)) < 0 ? -ENOMEM : 0;
+}
+
+/* Uses the descriptor, so that the file that was checked is the one that is changed. */
+static int give(int fd, uid_t uid, gid_t gid) {
+        _cleanup_free_ char *path = format("/proc/self/fd/%d", fd);
+        _cleanup_close_ int file = path ? open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1;
+
+        if (fchownat(fd, "", uid, gid, AT_EMPTY_PATH) < 0)
+                return -errno;
+        return file >= 0 && fsync(file) < 0 ? -errno : 0;
+}
+
+static int change_owner(int fd, const char *path, const struct stat *st, void *userdata) {
+        const Owners *o = userdata;
+        const json_t *before = json_object_get(o->entries, path);
+
+        if (!before || (!S_ISDIR(st->st_mode) && !(S_ISREG(st->st_mode) && st->st_nlink == 1)))
+                return 0;
+        return o->back ? give(fd, (uid_t) json_integer_value(json_array_get(before, 0)),
+                              (gid_t) json_integer_value(json_array_get(before, 1)))
+                       : give(fd, o->call->admin.etcd_uid, wanted_gid(o->call, path, st));
+}
+
+/* The directory above, where it is the vendor's; `ids` [uid, gid]. */
+static int give_parent(const char *parent, uid_t uid, gid_t gid, char **reterr) {
+        _cleanup_close_ int fd = -EBADF;
+        int r;
+
+        if (!data_place_is_vendors(parent))
+                return 0;
+        fd = untrusted_path_open(parent);
+        r = fd < 0 ? fd : give(fd, uid, gid);
+        return r < 0 ? fail(reterr, r, "the owner of %s cannot be set: %s", parent, strerror(-r)) : 0;
+}
+
+/* ---- there ---- */
+
+#define NOTE "owners"
+
+static int note_owners(const Call *c, const DataPlace *p, json_t *entries, char **reterr) {
+        _cleanup_json_ json_t *note = NULL;
+        struct stat st;
+
+        if (stat(p->parent, &st) < 0)
+                return fail(reterr, -errno, "%s: %s", p->parent, strerror(errno));
+        note = json_pack("{ss ss so sO}", "path", p->path, "parent", p->parent, "parent_owner", ids_of(&st), "owners",
+                         entries);
+        return note ? call_note(c, NOTE, note, reterr) : -ENOMEM;
+}
+
+int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *entries = json_object();
+        Owners o = { .call = c, .entries = entries };
+        DataPlace p;
+        int r = entries ? admin_user_need_etcd(&c->admin, reterr) : -ENOMEM;
+
+        if (r >= 0)
+                r = data_place_find_own(&p, reterr);
+        if (r < 0)
+                return r;
+        r = data_owner_each(p.path, collect, &o, reterr);
+        if (r == -EPERM)
+                return fail(reterr, r,
+                            "%s contains an entry of another owner that is neither a directory nor a file with a "
+                            "single link; see: find %s ! -user etcd -ls",
+                            p.path, p.path);
+        if (r >= 0)
+                r = note_owners(c, &p, entries, reterr);
+        if (r >= 0)
+                r = give_parent(p.parent, c->admin.etcd_uid, c->admin.gid, reterr);
+        if (r >= 0)
+                CALL_FAILPOINT(c, "given");
+        if (r >= 0)
+                r = data_owner_each(p.path, change_owner, &o, reterr);
+        if (r >= 0)
+                call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%s belongs to etcd again", p.path);
+        return r;
+}
+
+/* ---- and back ---- */
+
+static int restore(const Call *c, const char *step, const json_t *note, char **reterr) {
+        Owners o = { .call = c, .entries = json_object_get(note, "owners"), .back = true };
+        const json_t *ids = json_object_get(note, "parent_owner");
+        int r = data_owner_each(json_get_string(note, "path") ?: "", change_owner, &o, reterr);
+
+        if (r >= 0)
+                r = give_parent(json_get_string(note, "parent") ?: "",
+                                (uid_t) json_integer_value(json_array_get(ids, 0)),
+                                (gid_t) json_integer_value(json_array_get(ids, 1)), reterr);
+        return r < 0 ? r : 1;
+}
+
+int owners_restore(const Call *c, char **reterr) {
+        return call_each_note(c, NOTE, restore, reterr);
+}

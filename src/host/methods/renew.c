@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "host/certificates/renew.h"
+
+#include "basic/error.h"
+#include "basic/json-file.h"
+#include "host/certificates/key-pair.h"
+
+static int read_renewal(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_free_ char *path = renewal_path(c);
+
+        return path ? json_file_read(path, ret, reterr) : -ENOMEM;
+}
+
+static int prepare(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *renewal = NULL;
+        int r;
+
+        r = stage_rehearse(c, renewal_prepare, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_renewal(c, &renewal, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = json_incref(json_object_get(renewal, "answer"));
+        return 0;
+}
+
+static int swap(const Call *c, const char *whose, char **reterr) {
+        _cleanup_json_ json_t *renewal = NULL;
+        size_t n;
+        int r;
+
+        r = read_renewal(c, &renewal, reterr);
+        if (r < 0)
+                return r;
+
+        r = key_pairs_swap(c, json_object_get(renewal, whose), reterr);
+        if (r < 0)
+                return r;
+
+        n = json_array_size(json_object_get(renewal, whose));
+        if (n > 0)
+                call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "Replaced %zu certificate%s of this host's %s", n,
+                           n == 1 ? "" : "s", whose);
+        return 0;
+}
+
+static int retire(const Call *c, char **reterr) {
+        int r;
+
+        r = stage_run(c, renewal_retire, STAGE_REPLACE, reterr);
+        if (r < 0)
+                return r;
+
+        if (r > 0)
+                call_event(c, EVENT_HOST_CHANGED, LOG_INFO,
+                           "Dropped the old CA from %i file%s. A running etcd trusts it until its next restart", r,
+                           r == 1 ? "" : "s");
+        return 0;
+}
+
+int renew_run(const Call *c, json_t **ret, char **reterr) {
+        const char *phase = c->request.renew.phase;
+
+        if (streq(phase, "prepare"))
+                return prepare(c, ret, reterr);
+        if (streq(phase, "member") || streq(phase, "clients"))
+                return swap(c, phase, reterr);
+        if (streq(phase, "retire"))
+                return retire(c, reterr);
+        return fail(reterr, -EINVAL, "'%s' is not one of prepare, member, clients, retire", SHORT(phase ?: ""));
+}

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* CheckRestore and Restore: this host's part of a restore, or of a rescue from a backup. protocol/host-requests.h has the
+ * actions. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "disk/backup/backup-file.h"
+#include "disk/backup/backup-store.h"
+#include "disk/backup/data-swap.h"
+#include "disk/data-directory.h"
+#include "disk/data-path.h"
+#include "disk/lock-file.h"
+#include "disk/restore-program.h"
+#include "host/restore.h"
+#include "manage-unit.h"
+#include "protocol/method-files.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
+
+#define NOTE "swap" /* { "path": the data directory, "keep_used": b } */
+#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
+
+int check_restore_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_free_ char *program = NULL;
+        int r;
+
+        r = restore_program_find(NULL, &program, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = json_pack("{ss sb}", "program", program, "bumps", (int) restore_program_bumps(program));
+        return *ret ? 0 : -ENOMEM;
+}
+
+/* ---- staging ---- */
+
+static int make_command(const Call *c, const Backup *b, char ***ret, char **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_free_ char *program = NULL;
+        int r;
+
+        r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
+        if (r < 0)
+                return r;
+        if (!config->name || !config->initial_advertise_peer_urls)
+                return fail(reterr, -ENOKEY, "%s lacks name or initial-advertise-peer-urls", DH_ETCD_CONFIG);
+        if (!c->request.restore.cluster || !c->request.restore.token)
+                return fail(reterr, -EINVAL, "a restore needs a cluster and a token");
+
+        r = restore_program_find(NULL, &program, reterr);
+        if (r < 0)
+                return r;
+        return restore_program_command(&(RestoreCommand){ .program = program,
+                                                          .snapshot = b->path,
+                                                          .has_checksum = b->has_checksum,
+                                                          .name = config->name,
+                                                          .peer_url = config->initial_advertise_peer_urls,
+                                                          .cluster = c->request.restore.cluster,
+                                                          .token = c->request.restore.token,
+                                                          .bump = c->request.restore.bump },
+                                       ret);
+}
+
+static int stage_data(const Call *c, char **reterr) {
+        _cleanup_free_ char *delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir),
+                            *tag = format("%s.%s", c->job, c->step);
+        _cleanup_(backup_freep) Backup *b = NULL;
+        _cleanup_strv_ char **command = NULL;
+        _cleanup_json_ json_t *note = NULL;
+        DataPlace p;
+        int r;
+
+        if (!delivered || !tag)
+                return -ENOMEM;
+        r = admin_user_need_etcd(&c->admin, reterr);
+        if (r < 0)
+                return r;
+        r = data_place_find_own(&p, reterr);
+        if (r < 0)
+                return r;
+
+        r = backup_open(delivered, &b, reterr);
+        if (r < 0)
+                return r;
+        r = backup_check(b, c->request.restore.sha256 ?: "", reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the received file differs from the backup that was verified");
+        r = make_command(c, b, &command, reterr);
+        if (r < 0)
+                return r;
+
+        note = json_pack("{ss sb}", "path", p.path, "keep_used", c->request.restore.keep_used);
+        if (!note || setenv("ETCDCTL_API", "3", 1) < 0)
+                return -ENOMEM;
+        r = call_note(c, NOTE, note, reterr);
+        if (r < 0)
+                return r;
+
+        r = data_swap_stage(p.path, tag, command, c->admin.etcd_uid, c->admin.gid, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "see \"journalctl -u " METHOD_UNIT "\" there", c->job, c->step,
+                                   c->method);
+        return 0;
+}
+
+/* ---- swapping ---- */
+
+static int swap_staged(const Call *c, const char *step, const json_t *note, char **reterr) {
+        _cleanup_free_ char *tag = format("%s.%s", c->job, step);
+        const char *path = json_get_string(note, "path");
+        int r;
+
+        if (!tag || !path)
+                return -ENOMEM;
+        if (data_directory_runs(path))
+                return fail(reterr, -EBUSY, "an etcd other than %s is running on %s; stop it", DH_ETCD_UNIT, path);
+
+        r = data_swap(path, tag, reterr);
+        if (r < 0)
+                return r;
+
+        call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%s has the restored data", path);
+        return 1;
+}
+
+static int swap_data(const Call *c, char **reterr) {
+        int r;
+
+        r = manage_unit(c, "stop", call_timeout(c), reterr);
+        if (r < 0)
+                return r;
+        CALL_FAILPOINT(c, "stopped");
+
+        r = call_each_note(c, NOTE, swap_staged, reterr);
+        if (r == 0)
+                return fail(reterr, -ENOENT, "job %s has staged no data on this host", c->job);
+        return r;
+}
+
+static int undo_swap(const Call *c, const char *step, const json_t *note, char **reterr) {
+        _cleanup_free_ char *tag = format("%s.%s", c->job, step);
+        const char *path = json_get_string(note, "path");
+        int r;
+
+        if (!tag || !path)
+                return -ENOMEM;
+        if (data_swap_has_begun(path, tag)) {
+                r = manage_unit(c, "stop", call_timeout(c), reterr);
+                if (r < 0)
+                        return r;
+        }
+        return data_swap_undo(path, tag, json_is_true(json_object_get(note, "keep_used")), reterr);
+}
+
+int restore_undo(const Call *c, char **reterr) {
+        _cleanup_json_ json_t *origin = origin_read();
+
+        if (streq(json_get_string(origin, "job"), c->job))
+                return fail(reterr, -EPERM, "job %s is past its point of no return on this host", c->job);
+        return call_each_note(c, NOTE, undo_swap, reterr);
+}
+
+/* ---- after the point of no return ---- */
+
+static int finish_swap(const Call *c, const char *step, const json_t *note, char **reterr) {
+        _cleanup_free_ char *tag = format("%s.%s", c->job, step);
+        const char *path = json_get_string(note, "path");
+
+        if (!tag || !path)
+                return -ENOMEM;
+        return data_swap_finish(path, tag, reterr);
+}
+
+static int finish_data(const Call *c, char **reterr) {
+        int r;
+
+        r = origin_write(c->job, c->request.restore.kind, c->request.restore.left_out, reterr);
+        if (r < 0)
+                return r;
+        return call_each_note(c, NOTE, finish_swap, reterr);
+}
+
+static int start_member(const Call *c, char **reterr) {
+        _cleanup_json_ json_t *plan = host_plan_read(c->job);
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r;
+
+        if (!json_is_true(json_object_get(json_object_get(plan, "plan"), "decided")))
+                return fail(reterr, -EPERM, "the decision of job %s is not recorded on this host", c->job);
+
+        r = finish_data(c, reterr);
+        if (r < 0)
+                return r;
+        r = block_lift(c, reterr);
+        if (r < 0)
+                return r;
+        CALL_FAILPOINT(c, "unblocked");
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (streq(unit.load_state, "not-found")) /* a fresh host gets its unit from the vendor's script */
+                return 0;
+        r = manage_unit(c, "start", call_timeout(c), reterr);
+        if (r < 0)
+                return r;
+        return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
+}
+
+int restore_run(const Call *c, json_t **ret, char **reterr) {
+        static const struct {
+                const char *name;
+                int (*run)(const Call *c, char **reterr);
+        } actions[] = {
+                { "stage", stage_data },   { "block", block_set },    { "swap", swap_data },
+                { "start", start_member }, { "unblock", block_lift }, { "finish", finish_data },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(actions); i++)
+                if (streq(actions[i].name, c->request.restore.action))
+                        return actions[i].run(c, reterr);
+        return fail(reterr, -EINVAL, "'%s' is not a valid action of Restore", SHORT(c->request.restore.action ?: ""));
+}

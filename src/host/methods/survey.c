@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Survey: what this host can reach (protocol/survey.h). A method has no internet socket, so dhetcd-survey tries in a unit of
+ * its own. */
+
+#include "protocol/survey.h"
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "host/clients/client-edit.h"
+#include "host/clients/client-future.h"
+#include "host/command.h"
+#include "host/method.h"
+#include "host/survey-again.h"
+#include "systemd/unit-state.h"
+
+#define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
+
+/* Returns the request's "clients" with the files that Configure would give them. Caller frees. */
+static int with_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
+        const SurveyRequest *request = &c->request.survey;
+        _cleanup_json_ json_t *clients = NULL;
+        ConfigureRequest configure;
+        json_t *future;
+        int r;
+
+        if (!request->clients)
+                return 0;
+
+        clients = json_deep_copy(request->clients);
+        if (!clients)
+                return -ENOMEM;
+
+        (void) json_object_del(clients, "future");
+        if (!request->configure) {
+                *ret = TAKE_PTR(clients);
+                return 0;
+        }
+        if (!c->job)
+                return fail(reterr, -EINVAL, "\"configure\" needs a job");
+
+        r = configure_request_read(request->configure, &configure, reterr);
+        if (r < 0)
+                return r;
+
+        r = clients_preview(c, kept, &configure, &future, reterr);
+        if (r < 0)
+                return r;
+        if (json_object_set_new(clients, "future", future) < 0)
+                return -ENOMEM;
+
+        *ret = TAKE_PTR(clients);
+        return 0;
+}
+
+/* The peers are tried as the user that etcd runs as, who may be the only one that can read its key. */
+static const char *etcd_user(const UnitState *unit) {
+        if (!streq(unit->load_state, "loaded") || !unit->user)
+                return NULL;
+        return *unit->user ? unit->user : "root";
+}
+
+/* Returns the request for dhetcd-survey as text. Caller frees. */
+static int make_input(const Call *c, const Stage *kept, char **ret, char **reterr) {
+        _cleanup_json_ json_t *clients = NULL, *json = NULL;
+        _cleanup_(unit_state_done) UnitState unit = {};
+        SurveyRequest request = c->request.survey;
+        int r;
+
+        r = with_future_files(c, kept, &clients, reterr);
+        if (r < 0)
+                return r;
+
+        if (json_array_size(request.peers) > 0) {
+                r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        request.clients = clients;
+        request.configure = NULL;
+        request.etcd_user = etcd_user(&unit);
+        json = survey_request_write(&request);
+        *ret = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        return *ret ? 0 : -ENOMEM;
+}
+
+/* `kept` has the copies that it sees in place of the host's files, or is NULL. */
+static int run_survey(const Call *c, const Stage *kept, const char *input, char *ret, char **reterr) {
+        static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", NULL };
+        Command command = {
+                "survey", "Checking clients and peers", argv, UNIT_TIMEOUT, .network = true, .input = input
+        };
+        _cleanup_free_ char *name = NULL;
+        int r;
+
+        if (kept) {
+                command.copies = kept->copies;
+                command.roots = kept->roots;
+        } else if (c->job) {
+                r = survey_again(c->job, input, UNIT_TIMEOUT, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
+                if (r != 0 && r != -ECONNRESET)
+                        return r;
+
+                /* An undo may just have stopped that process, and would miss another one. */
+                command.stays = c->request.survey.stay && r == 0;
+                command.name = name = format("survey-%s", c->job);
+                if (!name)
+                        return -ENOMEM;
+        }
+
+        return command_run(c->bus, &command, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
+}
+
+int survey_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
+        _cleanup_(stage_done) Stage future = {};
+        const Stage *kept;
+        int r;
+
+        if (!output)
+                return -ENOMEM;
+        if (!c->request.survey.peers && !c->request.survey.clients)
+                return fail(reterr, -EINVAL, "the request has neither \"peers\" nor \"clients\"");
+
+        r = c->job ? clients_future_open(c, &future, reterr) : 0;
+        if (r < 0)
+                return r;
+        kept = r > 0 ? &future : NULL;
+
+        r = make_input(c, kept, &input, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_survey(c, kept, input, output, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = json_loads(output, 0, NULL);
+        if (!*ret)
+                return fail(reterr, -EBADMSG, "dhetcd-survey gave no answer, or one larger than %u KiB",
+                            SURVEY_ANSWER_SIZE_MAX >> 10);
+        return 0;
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "method.h"
+#include "stage.h"
+
+/* ---- block.c: a drop-in that keeps dh-etcd from starting, across reboots ---- */
+
+int block_set(const Call *c, char **reterr) _must_check_;
+/* Takes effect without a reload of systemd. */
+int block_lift(const Call *c, char **reterr) _must_check_;
+/* Blocks or unblocks as it was before the job. Returns 1 if the job has done either. */
+int block_undo(const Call *c, char **reterr) _must_check_;
+
+/* ---- restore-data.c ---- */
+
+/* Puts the data back that the job has swapped; etcd is stopped for that. Returns 1 if anything was changed. */
+int restore_undo(const Call *c, char **reterr) _must_check_;
+
+/* ---- restore-clients.c ---- */
+
+/* Gives the request's passwords to the client folders of that name and user, and to the package. Updates each file
+ * cluster_id that has the former ID. */
+int restore_clients(const ConfigureRequest *request, const Stage *s, char **reterr) _must_check_;

@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A call that changes this host, as a transient unit: its request and its result are files. Where one of that name runs
+ * already, since whoever started it has died, it is waited for. Standby starts the unit before its call comes. */
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/json-file.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "method.h"
+#include "protocol/method-files.h"
+#include "standby.h"
+#include "systemd/unit-properties.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
+#include "writable.h"
+
+#define GRACE (60 * USEC_PER_SEC) /* beside the time that its scripts and units may take */
+#define PAUSE_NSEC 10000000
+#define EXISTS_TIMEOUT (5 * USEC_PER_SEC)
+
+static void pause_shortly(void) {
+        (void) nanosleep(&(struct timespec){ .tv_nsec = PAUSE_NSEC }, NULL);
+}
+
+/* `fingerprint` makes it a unit that stands by; else NULL. */
+static int method_unit_message(const Call *c, const char *unit, char *const *writable, const char *fingerprint,
+                               sd_bus_message **ret) {
+        static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
+        const char *const argv[] = { program, c->method, c->job, c->step, fingerprint, NULL };
+        _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
+        UnitProperties p;
+        int r;
+
+        if (!title)
+                return -ENOMEM;
+
+        r = unit_properties_open(c->bus, unit, title, &p);
+        if (r < 0)
+                return r;
+
+        unit_property(&p, "Type", "s", "oneshot");
+        unit_property(&p, "AddRef", "b", 1);
+        unit_property_command(&p, argv, NULL);
+        unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c) + GRACE);
+        unit_property_writable(&p, writable);
+        return unit_properties_close(&p, ret);
+}
+
+/* Returns whether the call's unit stood by, and is now executing the stored request. */
+static bool wake_unit(const Call *c, const MethodFiles *files) {
+        _cleanup_strv_ char **writable = NULL;
+        char fingerprint[DIGEST_HEX_SIZE];
+
+        if (path_exists(files->standby) <= 0)
+                return false;
+        if (call_find_writable(c, &writable, NULL) < 0 ||
+            standby_fingerprint(writable, call_timeout(c), fingerprint) < 0)
+                return false;
+
+        return standby_wake(files->standby, fingerprint);
+}
+
+/* ---- the end ---- */
+
+static int read_result(const MethodFiles *files, const char *unit, const char *how, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *result = NULL;
+        int r = json_file_read(files->result, &result, reterr);
+
+        if (r == -ENOENT)
+                return fail(reterr, -EIO,
+                            "dhetcd-host exited without a result: %s; on that host, see: journalctl -u %s", how, unit);
+        if (r < 0)
+                return r;
+        return method_answer(result, ret, reterr);
+}
+
+static int wait_for_woken_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = unit_read_state(c->bus, unit, &state, reterr);
+        if (r < 0)
+                return r;
+        if (state.job != 0)
+                (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, &why) < 0);
+
+        return read_result(files, unit, why ?: "its unit has ended", ret, reterr);
+}
+
+/* The earlier call may have died before it woke a unit that stands by. Returns 1, or 0 if that unit has ended without
+ * executing the request. */
+static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
+                                 char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        (void) wake_unit(c, files);
+        r = unit_run_attach(c->bus, job, unit, call_timeout(c) + GRACE, &why);
+        if ((r >= 0 || r == -ENXIO) && path_exists(files->result) == 0)
+                return 0;
+
+        r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
+}
+
+/* ---- all of it ---- */
+
+/* The files are those of the newest call of this method in this step, which may have had a different request. */
+static bool is_same_request(const Call *c, const MethodFiles *files) {
+        /* They say nothing of what is done. */
+        static const char *const others[] = { "admin", "again", "by", "host", "timeout" };
+        _cleanup_json_ json_t *before = NULL, *now = json_copy(c->json);
+
+        if (json_file_read(files->request, &before, NULL) < 0 || !now)
+                return false;
+        for (size_t i = 0; i < ELEMENTSOF(others); i++) {
+                (void) json_object_del(before, others[i]);
+                (void) json_object_del(now, others[i]);
+        }
+        return json_equal(before, now);
+}
+
+/* PID 1 may not yet have unloaded an ended unit of the same name, or one that is to stand by may not listen yet. */
+static int run_method_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+        uint64_t deadline = now_boot() + EXISTS_TIMEOUT;
+
+        for (;;) {
+                _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+                _cleanup_free_ char *result = NULL, *why = NULL;
+                _cleanup_strv_ char **writable = NULL;
+                int r;
+
+                if (wake_unit(c, files))
+                        return wait_for_woken_unit(c, files, unit, ret, reterr);
+
+                r = call_find_writable(c, &writable, reterr);
+                if (r < 0)
+                        return r;
+
+                r = method_unit_message(c, unit, writable, /* fingerprint= */ NULL, &m);
+                if (r < 0)
+                        return r;
+
+                r = unit_run(c->bus, m, unit, call_timeout(c) + GRACE, &result, &why);
+                if (r == -EEXIST && now_boot() < deadline) {
+                        pause_shortly();
+                        continue;
+                }
+                if (r < 0 && r != -ENXIO && !result)
+                        return fail(reterr, r, "%s cannot be started: %s", unit, error_text(why, r));
+
+                unit_release(c->bus, unit);
+                return read_result(files, unit, why ?: "its unit was stopped", ret, reterr);
+        }
+}
+
+/* Whether an earlier success answers the same call. A unit that was started or stopped may have changed since. */
+static bool is_replayed(const Call *c) {
+        const char *verb = c->request.manage_unit.verb;
+
+        if (streq(verb, "start") || streq(verb, "stop"))
+                return false;
+        return (c->flags & METHOD_REPLAYED) || c->request.configure.check;
+}
+
+/* Looks up the result of an earlier, identical call. Returns 1, or 0 if the call has to be executed. */
+static int find_earlier(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_json_ json_t *result = NULL;
+        int r;
+
+        if (!is_same_request(c, files))
+                return 0;
+        r = unit_read_state(c->bus, unit, &state, reterr);
+        if (r < 0)
+                return r;
+        if (state.job != 0)
+                return wait_for_earlier_call(c, files, unit, state.job, ret, reterr);
+        if (!is_replayed(c))
+                return 0;
+        r = json_file_read(files->result, &result, NULL);
+        return r >= 0 && method_answer(result, ret, NULL) >= 0;
+}
+
+static int make_folder(const Call *c, char **reterr) {
+        _cleanup_free_ char *folder = format("%s/" CALLS_FOLDER, c->dir);
+        int r = folder ? mkdir_durable(folder, 0700) : -ENOMEM;
+
+        return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder ?: "a folder", strerror(-r)) : 0;
+}
+
+int call_run_unit(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
+        _cleanup_(method_files_done) MethodFiles files = {};
+        int r = unit ? method_files(c->job, c->step, c->method, &files) : -ENOMEM;
+
+        if (r < 0)
+                return r;
+        if (json_object_set_new(c->json, "host", json_string(c->address)) < 0 ||
+            json_object_set_new(c->json, "again", json_boolean(path_exists(files.request) != 0)) < 0)
+                return -ENOMEM;
+        r = find_earlier(c, &files, unit, ret, reterr);
+        if (r != 0)
+                return r < 0 ? r : 0;
+
+        r = make_folder(c, reterr);
+        if (r < 0)
+                return r;
+
+        /* First of all: a call that dies before it has begun would be answered by an earlier one. */
+        r = unlink_durable(files.result);
+        if (r < 0)
+                return r;
+
+        r = json_file_write(files.request, c->json, reterr);
+        if (r < 0)
+                return r;
+
+        CALL_FAILPOINT(c, "stored");
+        return run_method_unit(c, &files, unit, ret, reterr);
+}
+
+/* ---- Standby ---- */
+
+static int start_standby_unit(const Call *c, char **reterr) {
+        _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        _cleanup_strv_ char **writable = NULL;
+        char fingerprint[DIGEST_HEX_SIZE];
+        int r;
+
+        if (!unit)
+                return -ENOMEM;
+
+        r = call_find_writable(c, &writable, reterr);
+        if (r < 0)
+                return r;
+
+        r = standby_fingerprint(writable, call_timeout(c), fingerprint);
+        if (r < 0)
+                return r;
+
+        r = method_unit_message(c, unit, writable, fingerprint, &m);
+        if (r < 0)
+                return r;
+
+        return unit_call(c->bus, m, unit, GRACE, NULL, reterr);
+}
+
+int standby_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(method_files_done) MethodFiles files = {};
+        Call coming = *c;
+        int r;
+
+        coming.method = c->request.standby.method ?: "";
+        coming.flags = method_flags(coming.method);
+        if (!c->step || !(coming.flags & METHOD_CHANGES) || (coming.flags & METHOD_UNDOES))
+                return fail(reterr, -EINVAL, "Standby needs a step, and a method that changes the host");
+
+        r = method_files(c->job, c->step, coming.method, &files);
+        if (r < 0)
+                return r;
+        if (path_exists(files.request) != 0) /* the call has come already */
+                return 0;
+
+        r = make_folder(c, reterr);
+        if (r < 0)
+                return r;
+
+        return start_standby_unit(&coming, reterr);
+}

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "writable.h"
+
+#include "basic/config.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+#include "disk/data-path.h"
+#include "disk/roots.h"
+#include "host/methods/snapshot.h"
+#include "protocol/method-files.h"
+#include "txn/snapshot.h"
+
+static int add_writable(char ***list, const char *path, size_t n) {
+        _cleanup_free_ char *text = format("-%.*s", (int) n, path);
+
+        return !text ? -ENOMEM : strv_contains(*list, text) ? 0 : strv_append(list, text);
+}
+
+/* Where etcd's data is, which root may have put elsewhere. */
+static int add_data(char ***list, const Config *config) {
+        _cleanup_free_ char *vendors = NULL;
+        DataPlace own;
+        int r = strv_append(list, "-" DH_ETCD_DATA_ROOT);
+
+        if (r >= 0 && config && config->data_directory)
+                r = add_writable(list, config->data_directory, strlen(config->data_directory));
+        if (r >= 0 && untrusted_path_resolve(DH_ETCD_DATA_PARENT, &vendors, NULL) >= 0)
+                r = add_writable(list, vendors, strlen(vendors));
+        if (r >= 0 && data_place_find_own(&own, NULL) >= 0)
+                r = add_writable(list, own.parent, strlen(own.parent));
+        return r;
+}
+
+/* The directories of the configuration. */
+static int add_configuration(char ***list, char **reterr) {
+        _cleanup_strv_ char **roots = NULL;
+        int r = host_roots(&roots, reterr);
+
+        STRV_FOREACH (root, roots)
+                if (r >= 0)
+                        r = add_writable(list, *root,
+                                         dir_is_empty(*root) >= 0 ? strlen(*root)
+                                                                  : (size_t) (strrchr(*root, '/') - *root));
+        return r;
+}
+
+/* What they were in each snapshot of the job. */
+static int add_snapshots(char ***list, const Call *c, char **reterr) {
+        _cleanup_free_ char *folder = format("%s/" SNAPSHOTS_FOLDER, c->dir);
+        _cleanup_strv_ char **all = NULL;
+        int r = folder ? snapshot_list(folder, /* made= */ false, &all, reterr) : -ENOMEM;
+
+        STRV_FOREACH (snapshot, all) {
+                _cleanup_strv_ char **directories = NULL;
+
+                if (r >= 0)
+                        r = snapshot_directories(*snapshot, &directories, reterr);
+                STRV_FOREACH (path, directories)
+                        if (r >= 0)
+                                r = add_writable(list, *path, strlen(*path));
+        }
+        return r;
+}
+
+/* Adds where etcd's data was when the job began: config.yaml, which names it, may have been reverted or removed
+ * since. */
+static int add_places(char ***list, const Call *c) {
+        _cleanup_json_ json_t *before = NULL;
+        _cleanup_free_ char *first = NULL;
+        json_t *place;
+        size_t i;
+        int r = 0;
+
+        if (first_snapshot(c, &first, NULL) < 0 || read_snapshot_note(first, &before, NULL) < 0)
+                return 0;
+        json_array_foreach (json_object_get(before, "places"), i, place) {
+                DataPlace p;
+
+                if (r >= 0 && data_place_find(json_get_string(place, "path") ?: "", &p, NULL) >= 0)
+                        r = add_writable(list, p.parent, strlen(p.parent));
+        }
+        return r;
+}
+
+/* An undo needs nothing but the job's snapshots: whatever somebody has made of the host since cannot keep it from its
+ * beginning. */
+static int add_for_method(char ***list, const Call *c, char **reterr) {
+        int r;
+
+        if (c->flags & METHOD_DATA_ONLY)
+                return 0;
+
+        r = strv_append(list, "-/run/systemd/system"); /* for transfer-watch.c */
+        if (r < 0)
+                return r;
+        if (!(c->flags & METHOD_UNDOES))
+                return add_configuration(list, reterr);
+
+        r = add_snapshots(list, c, reterr);
+        if (r < 0)
+                return r;
+
+        return add_places(list, c);
+}
+
+int call_find_writable(const Call *c, char ***ret, char **reterr) {
+        bool undoes = c->flags & METHOD_UNDOES;
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_strv_ char **writable = NULL;
+        int r;
+
+        r = config_load(NULL, &config, NULL, undoes ? NULL : reterr);
+        if (r < 0 && !undoes)
+                return r;
+
+        r = strv_append(&writable, DHETCD_STATE_DIR);
+        if (r < 0)
+                return r;
+
+        r = add_data(&writable, config);
+        if (r < 0)
+                return r;
+
+        r = add_for_method(&writable, c, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(writable);
+        return 0;
+}

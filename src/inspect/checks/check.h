@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The checks of an installation. Each is a pure function of a view, and a row of one table (table.c), whose columns say
+ * what its findings mean at each moment. */
+
+#include "inspect/view.h"
+
+typedef enum Moment {
+        MOMENT_PREFLIGHT, /* before nodes are added */
+        MOMENT_GATE,      /* before each promotion */
+        MOMENT_VERIFY,    /* after the last one */
+        MOMENT_REMOVAL,   /* before a member is removed */
+        MOMENT_SHRUNK,    /* after a removal or a rescue */
+        MOMENT_BACKUP,
+        MOMENT_MAINTENANCE, /* before a defragmentation or a renewal */
+        MOMENT_MAINTAINED,  /* after one, and after each member of a renewal */
+        MOMENT_DOCTOR,
+        MOMENT_RESCUE,  /* before a member goes on alone */
+        MOMENT_RESTORE, /* before all members get the data of a backup */
+        _MOMENT_MAX,
+} Moment;
+
+typedef enum Effect {
+        EFFECT_IGNORE, /* the check is not run */
+        EFFECT_WARN,
+        EFFECT_IF_NEW, /* as EFFECT_REFUSE, unless the baseline has the same finding */
+        EFFECT_REFUSE,
+} Effect;
+
+typedef struct Examiner Examiner;
+
+typedef struct Check {
+        const char *id;       /* several rows may share one */
+        const char *severity; /* "error": it does not work; "warning": it will not; "note": good to know */
+        Effect at[_MOMENT_MAX];
+        int error;         /* of a refusal */
+        const char *cause; /* a sentence without a full stop */
+        /* A check has one of these: it runs once, for each host that answers, or for each member with an address. A
+         * member's `facts` may be NULL. */
+        void (*once)(Examiner *e);
+        void (*host)(Examiner *e, const ViewHost *h);
+        void (*member)(Examiner *e, const ViewMember *m, const HostFacts *facts);
+} Check;
+
+extern const Check checks[];
+extern const size_t n_checks;
+
+typedef struct Finding Finding;
+struct Finding {
+        Finding *next;
+        const Check *check;
+        char *host; /* NULL: it is about the cluster */
+        char *evidence;
+        char *command, *where; /* the fix, or NULL; and its host, NULL for this one */
+        char *message;         /* what a job says, where that is not made of the other texts */
+        json_t *fix;           /* what "doctor --fix" needs; NULL: it is not fixable */
+        int error;
+        bool known; /* the baseline has it */
+};
+
+typedef struct Findings {
+        Finding *first;
+        json_t *baseline; /* { KEY: true }: what later checks of the same job are compared with */
+} Findings;
+
+void findings_done(Findings *findings);
+
+/* Runs the checks of that moment. Without a baseline no finding counts as new. Returns 0 or -ENOMEM. */
+int checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret) _must_check_;
+
+/* Returns whether the finding stops a job at that moment. */
+bool finding_refuses(const Finding *f, Moment moment);
+/* Returns the finding as a job reports it: host, cause and next command. Caller frees; NULL on OOM. */
+char *finding_to_message(const Finding *f);
+/* Returns the array that dhetcd-doctor(1) describes; NULL on OOM. */
+json_t *findings_to_json(const Findings *findings);
+
+/* ---- for the checks ---- */
+
+struct Examiner {
+        const View *view;
+        Moment moment;
+        const json_t *baseline;
+        const Check *check; /* the present one */
+        Findings *findings;
+        bool out_of_memory;
+};
+
+/* Adds a finding about a host (NULL: the cluster), and returns it. `subject` (may be NULL) tells it from the check's
+ * other findings about that host. The functions below accept the NULL that it returns when memory runs out. */
+Finding *finding_add(Examiner *e, const char *host, const char *subject, const char *evidence, ...) _printf_(4, 5);
+void finding_command(Finding *f, const char *where, const char *command, ...) _printf_(3, 4);
+void finding_message(Finding *f, const char *message, ...) _printf_(2, 3);
+void finding_fix(Finding *f, json_t *fix); /* takes ownership */
+
+/* Add a key to the new baseline, and look one up in the old one. Parts may be NULL. */
+void examiner_note(Examiner *e, const char *kind, const char *host, const char *subject);
+bool examiner_knows(const Examiner *e, const char *kind, const char *host, const char *subject);
+
+/* Returns text from a host or etcd if it is safe to paste into a shell, else `otherwise`. */
+const char *shell_word(const char *s, const char *otherwise);

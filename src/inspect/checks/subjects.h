@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The functions of the table of checks, by file. */
+
+#include "basic/names.h"
+#include "check.h"
+
+typedef void ClusterCheck(Examiner *e);
+typedef void HostCheck(Examiner *e, const ViewHost *h);
+typedef void MemberCheck(Examiner *e, const ViewMember *m, const HostFacts *facts);
+
+/* certificates.c */
+HostCheck check_certificate_expires, check_certificate_invalid;
+
+/* clients.c */
+HostCheck check_clients_broken, check_clients_left_over, check_clients_incomplete;
+
+/* config.c */
+HostCheck check_config_strict, check_config_force, check_member_settings, check_new_node_settings;
+MemberCheck check_config_unusable, check_config_list, check_config_state, check_config_own, check_settings_unknown;
+
+/* hosts.c */
+ClusterCheck check_host_silent;
+HostCheck check_dhetcd_version, check_host_unfit, check_clock, check_root_client, check_admin_unset,
+        check_admin_differs, check_lock_left, check_job_stuck, check_job_open, check_survey_failed;
+/* Returns whether another job has not ended, or a host is locked by one that nobody here knows. */
+bool a_job_may_be_at_work(const View *v);
+/* Adds a finding of a row "not-checked". */
+void add_unchecked(Examiner *e, const char *host, const char *what, const char *why);
+
+/* members.c */
+ClusterCheck check_cluster_silent, check_split, check_split_undecided, check_alarm, check_removal_quorum, check_data,
+        check_data_unknown;
+MemberCheck check_dead_learner, check_learner_left, check_new_learner, check_phantom_voter, check_voter_silent,
+        check_voter_behind;
+
+/* peers.c */
+HostCheck check_new_node_paths, check_peers;
+
+/* room.c */
+HostCheck check_backup_room, check_new_node_room;
+MemberCheck check_member_room, check_quota, check_fragmentation;
+
+/* startup.c */
+HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_unit_masked, check_proxy, check_node_in_use,
+        check_port_in_use;
+MemberCheck check_learner_state, check_learner_data;
+
+/* survivor.c */
+ClusterCheck check_quorum_is_lost;
+HostCheck check_survivor, check_survivor_votes, check_room_beside_data, check_left_out_runs, check_backup_age;
+
+/* vendor-files.c */
+HostCheck check_package, check_cnf, check_vendor_files_unknown;
+
+/* versions.c */
+ClusterCheck check_minor_versions, check_patch_levels, check_version_hazards, check_untested_minor_version,
+        check_untested_patch_level;
+HostCheck check_version_unknown;
+MemberCheck check_version_too_old;

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The versions of etcd on members and new nodes. */
+
+#include "engine/forecast.h"
+#include "subjects.h"
+
+#define LEARNERS_SINCE "3.4"
+#define NEWEST_TESTED "3.5.30"
+#define PRINT_VERSION "etcd --version # install the same on every member"
+
+static const char *version_of(const ViewMember *m) {
+        return m->health > MEMBER_OTHER && m->status.version[0] ? m->status.version : NULL;
+}
+
+static bool is_same_minor(const char *a, const char *b) {
+        const char *dot = strchr(a, '.');
+        size_t n = dot ? (size_t) (dot + 1 - a) + strcspn(dot + 1, ".") : strlen(a);
+
+        return strncmp(a, b, n) == 0 && (b[n] == '.' || b[n] == '\0');
+}
+
+static bool stays(const View *v, const ViewMember *m) {
+        return version_of(m) && m->id != v->job.leaving;
+}
+
+/* Returns a voter with the version that most voters have. The member that leaves counts only if it is the only one. */
+static const ViewMember *usual_member(const View *v) {
+        const ViewMember *usual = NULL;
+        size_t most = 0;
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                size_t n = 0;
+
+                if (m->learner || !version_of(m))
+                        continue;
+
+                FOREACH_VIEW_MEMBER (other, v)
+                        n += !other->learner && stays(v, other) && streq(version_of(other), version_of(m));
+                if (!usual || n > most) {
+                        most = n;
+                        usual = m;
+                }
+        }
+        return usual;
+}
+
+static void compare_version(Examiner *e, const char *host, const char *version, bool minor) {
+        const ViewMember *usual = usual_member(e->view);
+        Finding *f;
+
+        if (!usual || !version || streq(version, version_of(usual)) ||
+            is_same_minor(version, version_of(usual)) == minor)
+                return;
+
+        f = finding_add(e, host, NULL, "etcd %s; %s has %s", version, member_label(usual), version_of(usual));
+        finding_command(f, host, PRINT_VERSION);
+}
+
+static void compare_all(Examiner *e, bool minor) {
+        FOREACH_VIEW_MEMBER (m, e->view)
+                if (stays(e->view, m))
+                        compare_version(e, member_address(m), version_of(m), minor);
+
+        FOREACH_VIEW_HOST (h, e->view)
+                compare_version(e, h->address, h->survey.etcd.version, minor);
+}
+
+void check_minor_versions(Examiner *e) {
+        compare_all(e, /* minor= */ true);
+}
+
+void check_patch_levels(Examiner *e) {
+        compare_all(e, /* minor= */ false);
+}
+
+void check_version_too_old(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        if (version_of(m) && strverscmp(version_of(m), LEARNERS_SINCE) < 0)
+                finding_add(e, m->address, NULL,
+                            "it runs etcd %s, which has no learners; upgrade the members to %s or later first",
+                            version_of(m), LEARNERS_SINCE);
+}
+
+static void check_untested(Examiner *e, bool minor) {
+        const char *newest = NEWEST_TESTED, *host = NULL;
+
+        FOREACH_VIEW_MEMBER (m, e->view)
+                if (stays(e->view, m) && strverscmp(version_of(m), newest) > 0) {
+                        newest = version_of(m);
+                        host = member_address(m);
+                }
+
+        FOREACH_VIEW_HOST (h, e->view)
+                if (h->survey.etcd.version && strverscmp(h->survey.etcd.version, newest) > 0) {
+                        newest = h->survey.etcd.version;
+                        host = h->address;
+                }
+
+        if (streq(newest, NEWEST_TESTED) || is_same_minor(newest, NEWEST_TESTED) == minor)
+                return;
+
+        finding_command(finding_add(e, host, NULL, "etcd %s is newer than %s, the newest that dhetcd is tested with",
+                                    newest, NEWEST_TESTED),
+                        NULL, "dhetcd --version # look for a newer release, or try this etcd in dhetcd's lab");
+}
+
+void check_untested_minor_version(Examiner *e) {
+        check_untested(e, /* minor= */ true);
+}
+
+void check_untested_patch_level(Examiner *e) {
+        check_untested(e, /* minor= */ false);
+}
+
+void check_version_unknown(Examiner *e, const ViewHost *h) {
+        if (h->survey.etcd.error)
+                add_unchecked(e, h->address, "the version of its etcd", h->survey.etcd.error);
+}
+
+void check_version_hazards(Examiner *e) {
+        const ViewMember *usual = usual_member(e->view);
+        _cleanup_json_ json_t *texts = json_array();
+        json_t *text;
+        size_t i;
+
+        if (!usual)
+                return;
+
+        forecast_hazards(version_of(usual), texts);
+        json_array_foreach (texts, i, text)
+                finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL,
+                                "etcd --version # nothing to do now; upgrade etcd when possible");
+}

@@ -1,0 +1,498 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What etcd says of itself. */
+
+#include "gather.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "disk/lock-file.h"
+#include "engine/cluster/cluster.h"
+#include "engine/cluster/quorum.h"
+
+#define PROBE_TIMEOUT (4 * USEC_PER_SEC) /* somebody waits at a terminal, and endpoints are asked one after another */
+
+/* A member without a leader answers at once, or waits for a login that it cannot serve. */
+#define LEADERLESS_TIMEOUT (2 * USEC_PER_SEC)
+
+static uint64_t timeout_of(const Work *w) {
+        return w->transaction ? ETCD_TIMEOUT : PROBE_TIMEOUT;
+}
+
+static uint64_t timeout_after(const Work *w, MemberSign sign) {
+        return sign == SIGN_NO_LEADER ? LEADERLESS_TIMEOUT : timeout_of(w);
+}
+
+static bool is_fatal(int error) {
+        return error == -ECANCELED || error == -ENOMEM;
+}
+
+int view_open(Work *w, HostFacts *ret_own, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        int r;
+
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+
+        r = host_describe(own, CALL_TIMEOUT, ret_own, reterr);
+        if (r < 0 || w->etcd)
+                return r;
+
+        r = work_seed_trust(w, ret_own, reterr);
+        if (r < 0)
+                return r;
+
+        return work_open_etcd(w, reterr);
+}
+
+/* ---- the member list ---- */
+
+/* Stores the first address among the URLs. Returns whether there is one. */
+static bool find_address(char *const *urls, char ret[static ADDRESS_MAX]) {
+        uint16_t port;
+
+        STRV_FOREACH (url, urls)
+                if (address_from_url(*url, ret, &port) >= 0)
+                        return true;
+
+        ret[0] = '\0';
+        return false;
+}
+
+static int add_listed_members(ViewCluster *c) {
+        c->members = calloc(c->list->n + 1, sizeof(ViewMember));
+        if (!c->members)
+                return -ENOMEM;
+
+        for (const EtcdMember *entry = c->list->items; entry < c->list->items + c->list->n; entry++) {
+                ViewMember *m = c->members + c->n_members++;
+                int r;
+
+                m->id = entry->id;
+                m->name = entry->name;
+                m->peer_url = entry->peer_urls ? entry->peer_urls[0] : NULL;
+                m->learner = entry->learner;
+                if (!find_address(entry->peer_urls, m->address))
+                        (void) find_address(entry->client_urls, m->address);
+
+                r = etcd_member_endpoint(entry, &m->endpoint);
+                if (r < 0)
+                        return r;
+                m->health = m->endpoint ? MEMBER_NO_ANSWER : MEMBER_NOT_STARTED;
+        }
+        return 0;
+}
+
+static int add_endpoints_as_members(ViewCluster *c) {
+        c->members = calloc(strv_length(c->endpoints) + 1, sizeof(ViewMember));
+        if (!c->members)
+                return -ENOMEM;
+
+        STRV_FOREACH (url, c->endpoints) {
+                ViewMember *m = c->members + c->n_members++;
+
+                *m = (ViewMember){ .endpoint = strdup(*url), .health = MEMBER_NO_ANSWER };
+                if (!m->endpoint)
+                        return -ENOMEM;
+                (void) find_address((char *[]){ *url, NULL }, m->address);
+        }
+        return 0;
+}
+
+/* The job that has locked this host may have added members that config.yaml does not list yet. */
+static int assume_nodes_of_job(const char *job, View *v) {
+        _cleanup_json_ json_t *plan = job_id_is_valid(job) ? host_plan_read(job) : NULL;
+        json_t *host;
+        size_t i;
+
+        json_array_foreach (json_object_get(json_object_get(plan, "plan"), "hosts"), i, host) {
+                const char *peer_url = json_get_string(host, "peer_url");
+                ViewMember *m;
+                int r;
+
+                if (!peer_url || view_member_by_peer(v, peer_url))
+                        continue;
+                r = view_assume_member(v, json_get_string(host, "name"), peer_url, json_get_string(host, "client_url"),
+                                       &m);
+                if (r < 0)
+                        return r;
+                m->vote_unknown = !json_is_true(json_object_get(host, "member"));
+        }
+        return 0;
+}
+
+/* Without a member list, the members are those of this host's config.yaml. */
+static int assume_members(const HostFacts *own, View *v) {
+        _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+
+        if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
+                return add_endpoints_as_members(&v->cluster);
+
+        for (const ClusterEntry *entry = entries->items; entry < entries->items + entries->n; entry++) {
+                bool is_own = streq(entry->peer_url, own->config.initial_advertise_peer_urls);
+                ViewMember *m;
+                int r;
+
+                r = view_assume_member(v, entry->name, entry->peer_url,
+                                       is_own ? own->config.advertise_client_urls : NULL, &m);
+                if (r < 0)
+                        return r;
+        }
+        return assume_nodes_of_job(own->lock.job, v);
+}
+
+/* Returns the client port at the address of this host's member, if that runs; else NULL. The URLs that a member
+ * advertises may lead to a load balancer, and so to another member. Caller frees. */
+static char *own_endpoint(const HostFacts *own) {
+        char address[ADDRESS_MAX];
+        uint16_t port;
+
+        if (!streq(own->unit.active_state, "active") && !streq(own->unit.active_state, "activating"))
+                return NULL;
+        if (address_from_url(own->config.initial_advertise_peer_urls ?: "", address, &port) < 0 ||
+            address_is_local(address) <= 0)
+                return NULL;
+
+        return address_url(address, DH_ETCD_CLIENT_PORT);
+}
+
+static void note_list_error(ViewCluster *c, int error, const char *why) {
+        if (c->error)
+                return;
+
+        c->error = strdup(error_text(why, error));
+        c->error_code = error;
+}
+
+/* Asks one endpoint. Returns 1 if the view has its list then, else 0. */
+static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t cluster_id, uint64_t timeout,
+                    ViewCluster *c) {
+        _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = etcd_member_list(w->etcd, endpoint, source == LIST_OF_QUORUM, timeout, &list, &why);
+        if (is_fatal(r))
+                return r;
+        if (r < 0) {
+                note_list_error(c, r, why);
+                return 0;
+        }
+        if (list->n == 0) {
+                note_list_error(c, -EPROTO, "the member list is empty");
+                return 0;
+        }
+        if (cluster_id != 0 && list->cluster_id != cluster_id) {
+                why = format("%s belongs to a different cluster from this host's member", endpoint);
+                note_list_error(c, -EUCLEAN, why);
+                return 0;
+        }
+
+        c->list = TAKE_PTR(list);
+        c->source = source;
+        c->id_is_own = cluster_id != 0;
+        return 1;
+}
+
+/* Asks the endpoints for a quorum's list. With `ret_alive` those are passed over whose metrics show that they have
+ * none, and those that answer are returned. */
+static int find_list_of_quorum(Work *w, char *const *endpoints, uint64_t cluster_id, ViewCluster *c,
+                               char ***ret_alive) {
+        STRV_FOREACH (url, endpoints) {
+                _cleanup_free_ char *why = NULL;
+                MemberSign sign = SIGN_UNKNOWN;
+                int r;
+
+                r = ret_alive ? quorum_read_sign(w, *url, &sign, &why) : 0;
+                if (is_fatal(r))
+                        return r;
+                if (r < 0) {
+                        note_list_error(c, r, why);
+                        continue;
+                }
+                if (ret_alive && strv_append(ret_alive, *url) < 0)
+                        return -ENOMEM;
+                if (sign == SIGN_NO_LEADER) {
+                        why = format("%s has no leader", *url);
+                        note_list_error(c, -EHOSTDOWN, why);
+                        continue;
+                }
+
+                r = try_list(w, *url, LIST_OF_QUORUM, cluster_id, timeout_of(w), c);
+                if (r != 0)
+                        return r;
+                if (c->error_code == -EACCES) /* every member would refuse the password */
+                        break;
+        }
+        return 0;
+}
+
+static int find_list(Work *w, const HostFacts *own, bool need_quorum, ViewCluster *c) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        _cleanup_free_ char *first = own_endpoint(own);
+        _cleanup_strv_ char **order = NULL, **alive = NULL;
+        int r;
+
+        r = first ? etcd_status(w->etcd, first, need_quorum ? timeout_of(w) : PROBE_TIMEOUT, &status, NULL) : -ENOENT;
+        if (is_fatal(r))
+                return r;
+        if (r >= 0 && !status.learner && strv_append(&order, first) < 0)
+                return -ENOMEM;
+        STRV_FOREACH (url, c->endpoints)
+                if (!strv_contains(order, *url) && strv_append(&order, *url) < 0)
+                        return -ENOMEM;
+
+        r = find_list_of_quorum(w, order, status.cluster_id, c, need_quorum ? NULL : &alive);
+        if (r != 0)
+                return r;
+
+        STRV_FOREACH (url, alive) {
+                r = try_list(w, *url, LIST_OF_ONE_MEMBER, status.cluster_id, PROBE_TIMEOUT, c);
+                if (r != 0)
+                        return r;
+        }
+        return 0;
+}
+
+int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, char **reterr) {
+        ViewCluster *c = &v->cluster;
+        int r;
+
+        assert(w->etcd);
+
+        view_cluster_done(c);
+        v->now = now_real();
+        r = root_client_endpoints(&c->endpoints, reterr);
+        if (r < 0)
+                return r;
+
+        r = etcd_client_set_voters(w->etcd, c->endpoints);
+        if (r < 0)
+                return r;
+
+        r = find_list(w, own, need_quorum, c);
+        if (r < 0)
+                return r;
+        if (c->source == LIST_OF_QUORUM) {
+                free(TAKE_PTR(c->error));
+                w->roster.etcd_cluster_id = c->list->cluster_id;
+        } else if (need_quorum)
+                return fail(reterr, c->error_code, "the cluster does not answer: %s; see: dhetcd doctor",
+                            error_text(c->error, c->error_code));
+
+        return c->list ? add_listed_members(c) : assume_members(own, v);
+}
+
+/* ---- the members ---- */
+
+static uint64_t newest_index(const View *v) {
+        uint64_t index = 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (m->health > MEMBER_OTHER && m->status.raft_index > index)
+                        index = m->status.raft_index;
+        return index;
+}
+
+static MemberHealth health_of(const ViewCluster *c, const ViewMember *m) {
+        if (m->status.member_id != m->id || (c->list && m->status.cluster_id != c->list->cluster_id))
+                return MEMBER_OTHER;
+        if (m->status.leader == 0)
+                return MEMBER_NO_LEADER;
+        if (m->status.errors)
+                return MEMBER_ALARM;
+        return m->lag > VOTER_LAG_MAX ? MEMBER_LAGGING : MEMBER_HEALTHY;
+}
+
+/* The lag counts against the members that were asked before this one: their entries it must have by now. */
+int view_query_member(Work *w, View *v, ViewMember *m) {
+        uint64_t index = newest_index(v);
+        int r;
+
+        if (!m->endpoint)
+                return 0;
+
+        etcd_status_done(&m->status);
+        m->status = (EtcdStatus){};
+        free(TAKE_PTR(m->error));
+
+        m->health = MEMBER_NO_ANSWER;
+
+        if (v->cluster.source != LIST_OF_QUORUM) {
+                r = quorum_ask_member(w, m, /* try_peer_port= */ true);
+                if (r <= 0)
+                        return r;
+        }
+
+        r = etcd_status(w->etcd, m->endpoint, timeout_after(w, m->sign), &m->status, &m->error);
+        if (is_fatal(r))
+                return r;
+        if (v->cluster.source == LIST_OF_QUORUM)
+                m->silent = r < 0 && r != -EHOSTDOWN && cluster_may_pass(r);
+        if (r < 0) {
+                if (m->sign != SIGN_UNKNOWN && cluster_may_pass(r))
+                        (void) fail(&m->error, r, "it is running, but its status needs a login, which needs a quorum");
+                else
+                        m->sign = SIGN_UNKNOWN;
+                m->error = m->error ?: strdup(strerror(-r));
+                return 0;
+        }
+
+        if (!v->cluster.list) {
+                m->id = m->status.member_id;
+                m->learner = m->status.learner;
+                m->vote_unknown = false;
+        }
+        m->lag = index > m->status.raft_applied_index ? index - m->status.raft_applied_index : 0;
+        m->health = health_of(&v->cluster, m);
+        if (member_works(m))
+                v->cluster.leader = m->status.leader;
+        return 0;
+}
+
+/* A member that was asked before those with newer entries is asked again, so that its lag is known. */
+static int query_members(Work *w, View *v) {
+        uint64_t index;
+        int r;
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                const Host *planned = work_find_member(w, m->id);
+
+                if (planned && host_is_lost(planned) && (host_leaves(planned) || w->request->kind == JOB_BACKUP))
+                        continue; /* the job goes on without it */
+
+                r = view_query_member(w, v, m);
+                if (r < 0)
+                        return r;
+        }
+
+        index = newest_index(v);
+        FOREACH_VIEW_MEMBER (m, v) {
+                if (!member_answers(m) || m->status.raft_applied_index + m->lag >= index)
+                        continue;
+
+                r = view_query_member(w, v, m);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* It comes after the status of all: each question about alarms is a raft entry, and would appear as lag. */
+static int query_alarms(Work *w, View *v) {
+        FOREACH_VIEW_MEMBER (m, v) {
+                int r;
+
+                if (!member_works(m) || m->learner)
+                        continue;
+
+                v->cluster.revision = m->status.revision;
+                r = etcd_alarms(w->etcd, m->endpoint, timeout_of(w), &v->cluster.alarms, NULL);
+                if (r >= 0)
+                        return 0;
+                if (is_fatal(r))
+                        return r;
+        }
+        return 0;
+}
+
+static bool is_url_of_member(const EtcdMembers *list, const char *url) {
+        for (size_t i = 0; i < list->n; i++)
+                if (strv_contains(list->items[i].client_urls, url))
+                        return true;
+        return false;
+}
+
+/* After a rescue or a restore the members that were left out may run again, as a cluster of their own. */
+static int find_strangers(Work *w, ViewCluster *c) {
+        c->strangers = calloc(strv_length(c->endpoints) + 1, sizeof(ViewStranger));
+        if (!c->strangers)
+                return -ENOMEM;
+
+        STRV_FOREACH (url, c->endpoints) {
+                _cleanup_(etcd_status_done) EtcdStatus status = {};
+                ViewStranger *stranger = c->strangers + c->n_strangers;
+                int r;
+
+                if (is_url_of_member(c->list, *url))
+                        continue;
+
+                r = etcd_status(w->etcd, *url, PROBE_TIMEOUT, &status, NULL);
+                if (is_fatal(r))
+                        return r;
+                if (r < 0 ||
+                    (status.cluster_id == c->list->cluster_id && etcd_members_find_id(c->list, status.member_id)))
+                        continue;
+
+                *stranger = (ViewStranger){ strdup(*url), status.cluster_id, status.member_id };
+                if (!stranger->url)
+                        return -ENOMEM;
+                c->n_strangers++;
+        }
+        return 0;
+}
+
+int view_query_members(Work *w, View *v) {
+        int r;
+
+        r = query_members(w, v);
+        if (r < 0)
+                return r;
+
+        r = query_alarms(w, v);
+        if (r < 0)
+                return r;
+
+        return v->cluster.list ? find_strangers(w, &v->cluster) : 0;
+}
+
+int view_query_metrics(Work *w, View *v) {
+        FOREACH_VIEW_MEMBER (m, v) {
+                int r;
+
+                if (!member_works(m))
+                        continue;
+
+                /* A member may serve its metrics on another port. An alarm then shows a full database. */
+                r = etcd_metrics(w->etcd, m->endpoint, timeout_of(w), &m->metrics, NULL);
+                if (is_fatal(r))
+                        return r;
+                m->has_metrics = r >= 0;
+        }
+        return 0;
+}
+
+int view_gather_members(Work *w, View *v, char **reterr) {
+        int r;
+
+        view_cluster_done(&v->cluster);
+        v->now = now_real();
+        r = cluster_members(w, &v->cluster.list, reterr);
+        if (r < 0)
+                return r;
+        v->cluster.source = LIST_OF_QUORUM;
+        v->cluster.id_is_own = true;
+
+        r = add_listed_members(&v->cluster);
+        if (r < 0)
+                return r;
+
+        return view_query_members(w, v);
+}
+
+int view_gather_cluster(Work *w, const HostFacts *own, View *v, char **reterr) {
+        int r;
+
+        r = view_list_members(w, own, /* need_quorum= */ false, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_query_members(w, v);
+        if (r < 0)
+                return r;
+
+        return view_query_metrics(w, v);
+}

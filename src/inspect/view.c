@@ -1,0 +1,299 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "view.h"
+
+#include "basic/names.h"
+#include "engine/cluster/alarm.h"
+
+#define LINKED_VOTERS_MAX 16U /* the subsets of so many voters are tried */
+
+void view_cluster_done(ViewCluster *c) {
+        for (size_t i = 0; i < c->n_members; i++) {
+                etcd_status_done(&c->members[i].status);
+                free(c->members[i].endpoint);
+                free(c->members[i].error);
+        }
+        for (size_t i = 0; i < c->n_strangers; i++)
+                free(c->strangers[i].url);
+        free(c->members);
+        free(c->strangers);
+        etcd_members_free(c->list);
+        strv_free(c->endpoints);
+        strv_free(c->assumed);
+        free(c->error);
+        free(c->alarms);
+        free(c->data_error);
+        *c = (ViewCluster){};
+}
+
+void view_hosts_done(View *v) {
+        FOREACH_VIEW_HOST (h, v) {
+                host_facts_done(&h->facts);
+                free(h->error);
+                free(h->admin.name);
+                free(h->admin_error);
+                view_survey_done(&h->survey);
+        }
+        free(TAKE_PTR(v->hosts));
+        v->n_hosts = 0;
+}
+
+void view_done(View *v) {
+        view_cluster_done(&v->cluster);
+        view_hosts_done(v);
+        free(TAKE_PTR(v->installer_dir));
+}
+
+ViewHost *view_host(const View *v, const char *address) {
+        FOREACH_VIEW_HOST (h, v)
+                if (streq(h->address, address))
+                        return h;
+        return NULL;
+}
+
+ViewHost *view_this_host(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if (h->this_host)
+                        return h;
+        return NULL;
+}
+
+const HostFacts *view_facts(const View *v, const char *address) {
+        const ViewHost *h = view_host(v, address);
+
+        return h && json_is_object(h->facts.answer) ? &h->facts : NULL;
+}
+
+const ViewHost *view_newest_backup(const View *v) {
+        const ViewHost *newest = NULL;
+
+        FOREACH_VIEW_HOST (h, v)
+                if (h->facts.backup.usec > (newest ? newest->facts.backup.usec : 0))
+                        newest = h;
+        return newest;
+}
+
+ViewMember *view_member_at(const View *v, const char *address) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (address && streq(member_address(m), address))
+                        return m;
+        return NULL;
+}
+
+ViewMember *view_member_by_id(const View *v, uint64_t id) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (id != 0 && m->id == id)
+                        return m;
+        return NULL;
+}
+
+ViewMember *view_member_by_peer(const View *v, const char *peer_url) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (peer_url && streq(m->peer_url, peer_url))
+                        return m;
+        return NULL;
+}
+
+static int keep_string(ViewCluster *c, const char *s, const char **ret) {
+        int r;
+
+        r = strv_append(&c->assumed, s ?: "");
+        if (r < 0)
+                return r;
+
+        *ret = s ? c->assumed[strv_length(c->assumed) - 1] : NULL;
+        return 0;
+}
+
+int view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint, ViewMember **ret) {
+        ViewCluster *c = &v->cluster;
+        ViewMember *grown = reallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
+        char host[HOST_MAX];
+        uint16_t port;
+        int r;
+
+        if (!grown)
+                return -ENOMEM;
+        c->members = grown;
+        m = c->members + c->n_members++;
+        *m = (ViewMember){};
+
+        r = keep_string(c, name, &m->name);
+        if (r < 0)
+                return r;
+        r = keep_string(c, peer_url, &m->peer_url);
+        if (r < 0)
+                return r;
+        if (address_from_url(peer_url ?: "", m->address, &port) < 0)
+                m->address[0] = '\0';
+
+        if (endpoint || host_from_url(peer_url ?: "", host, &port) >= 0) {
+                m->endpoint = endpoint ? strdup(endpoint) : address_url(host, DH_ETCD_CLIENT_PORT);
+                if (!m->endpoint)
+                        return -ENOMEM;
+                m->health = MEMBER_NO_ANSWER;
+        }
+
+        *ret = m;
+        return 0;
+}
+
+const char *member_label(const ViewMember *m) {
+        if (m->address[0])
+                return m->address;
+        if (m->name && m->name[0])
+                return m->name;
+        if (m->peer_url)
+                return m->peer_url;
+        return m->endpoint ?: "a member";
+}
+
+/* A node whose vote is unknown counts only if it is silent. If it ran and had a vote that makes a majority, there would
+ * be a leader. */
+static bool counts_as_voter(const ViewMember *m) {
+        return !m->learner && (!m->vote_unknown || m->silent);
+}
+
+size_t view_voters(const View *v) {
+        size_t n = 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                n += counts_as_voter(m);
+        return n;
+}
+
+size_t view_voters_alive(const View *v) {
+        size_t n = 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                n += counts_as_voter(m) && !m->silent && m->health != MEMBER_NOT_STARTED;
+        return n;
+}
+
+bool view_majority_is_alive(const View *v) {
+        return view_voters_alive(v) > view_voters(v) / 2;
+}
+
+bool view_quorum_is_lost(const View *v) {
+        if (v->cluster.source == LIST_OF_QUORUM || (v->cluster.source == LIST_NONE && !v->cluster.assumed))
+                return false;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (counts_as_voter(m) && m->sign == SIGN_LEADER)
+                        return false;
+        return !view_majority_is_alive(v);
+}
+
+uint64_t view_db_size(const View *v) {
+        uint64_t size = 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_answers(m) && m->status.db_size > size)
+                        size = m->status.db_size;
+        return size;
+}
+
+/* ---- fault tolerance ---- */
+
+static bool misses_peer(const ViewMember *m, const ViewMember *peer) {
+        if (!m->has_metrics)
+                return false;
+
+        for (size_t i = 0; i < m->metrics.n_active_peers; i++)
+                if (m->metrics.active_peers[i] == peer->id)
+                        return false;
+        return true;
+}
+
+/* Returns the result of the member's own try of that peer, or NULL if its host has made none. */
+static const ViewPeer *find_try(const View *v, const ViewMember *m, const ViewMember *peer) {
+        const ViewHost *h = view_host(v, m->address);
+
+        for (size_t i = 0; h && i < h->survey.n_peers; i++)
+                if (streq(h->survey.peers[i].url, peer->peer_url))
+                        return h->survey.peers + i;
+        return NULL;
+}
+
+/* etcd's messages travel both ways if one of the two can connect. A try counts more than the metrics: etcd 3.5 may take
+ * a connected peer for lost until it is restarted, and a lost one for connected as long as its own dial hangs. */
+static bool are_linked(const View *v, const ViewMember *a, const ViewMember *b) {
+        const ViewPeer *there = find_try(v, a, b), *back = find_try(v, b, a);
+
+        if (a == b || (there && !there->error) || (back && !back->error))
+                return true;
+        if (there && back)
+                return false;
+
+        return !misses_peer(a, b) && !misses_peer(b, a);
+}
+
+/* Returns whether one of the voters whose bits are set reaches enough of the others to lead them. */
+static bool can_elect(const View *v, const ViewMember *const *voters, size_t n, unsigned alive, size_t quorum) {
+        for (size_t i = 0; i < n; i++) {
+                size_t votes = 0;
+
+                for (size_t k = 0; k < n; k++)
+                        votes += (alive >> i & 1) && (alive >> k & 1) && are_linked(v, voters[i], voters[k]);
+                if (votes >= quorum)
+                        return true;
+        }
+        return false;
+}
+
+bool view_has_voters_apart(const View *v) {
+        FOREACH_VIEW_MEMBER (a, v)
+                FOREACH_VIEW_MEMBER (b, v)
+                        if (!a->learner && !b->learner && member_works(a) && member_works(b) && !are_linked(v, a, b))
+                                return true;
+        return false;
+}
+
+size_t view_fault_tolerance(const View *v) {
+        size_t quorum = view_voters(v) / 2 + 1, n = 0, tolerance;
+        const ViewMember *working[LINKED_VOTERS_MAX];
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                if (m->learner || !member_works(m))
+                        continue;
+                if (n < ELEMENTSOF(working))
+                        working[n] = m;
+                n++;
+        }
+        if (n <= quorum)
+                return 0;
+
+        tolerance = n - quorum;
+        if (n > ELEMENTSOF(working))
+                return tolerance;
+
+        for (unsigned alive = 0; alive < 1U << n; alive++) {
+                size_t failed = n - (size_t) __builtin_popcount(alive);
+
+                if (failed <= tolerance && !can_elect(v, working, n, alive, quorum))
+                        tolerance = failed > 0 ? failed - 1 : 0;
+        }
+        return tolerance;
+}
+
+/* ---- alarms ---- */
+
+static const char *name_of_member(uint64_t id, const void *userdata) {
+        const ViewMember *m = view_member_by_id(userdata, id);
+
+        return m && !member_never_started(m) ? m->name : NULL;
+}
+
+static const char *address_of_member(uint64_t id, const void *userdata) {
+        const ViewMember *m = view_member_by_id(userdata, id);
+
+        return m ? member_address(m) : NULL;
+}
+
+char *view_explain_alarms(const View *v, bool by_address) {
+        if (!v->cluster.alarms)
+                return NULL;
+
+        return alarms_explain(v->cluster.alarms, v->cluster.revision, by_address ? address_of_member : name_of_member,
+                              v);
+}

@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The view of an installation: etcd's members and their status, and for each host its facts and what it can reach. It
+ * is gathered part by part (gather.h), and judged by the table of checks. A fact is a value, absent, or unknown; then
+ * the reason stands beside it. */
+
+#include "engine/roster.h"
+#include "etcd/etcd-client.h"
+
+#define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
+
+typedef enum MemberHealth {
+        MEMBER_NOT_STARTED,
+        MEMBER_NO_ANSWER,
+        MEMBER_OTHER, /* another member, or one of another cluster, answers in its place */
+        MEMBER_NO_LEADER,
+        MEMBER_ALARM,
+        MEMBER_LAGGING,
+        MEMBER_HEALTHY,
+} MemberHealth;
+
+/* What a member's metrics say. They need no login, and so no quorum. */
+typedef enum MemberSign { SIGN_UNKNOWN, SIGN_NO_LEADER, SIGN_LEADER } MemberSign;
+
+typedef enum MemberData {
+        DATA_UNKNOWN,
+        DATA_AGREES,
+        DATA_DIFFERS,  /* from that of a majority */
+        DATA_DISPUTED, /* the voters differ, and no majority agrees */
+} MemberData;
+
+typedef struct ViewMember {
+        uint64_t id; /* 0: an endpoint that does not answer, where there is no member list */
+        const char *name,
+                *peer_url;         /* borrowed from the list; NULL without one. The name is "" before the first start */
+        char address[ADDRESS_MAX]; /* "": its URLs have names only */
+        char *endpoint;            /* NULL: it has never started */
+        bool learner;
+        bool vote_unknown; /* a job was adding it, and no member list tells whether it was promoted */
+
+        MemberHealth health;
+        EtcdStatus status; /* valid if it answers */
+        uint64_t lag;
+        bool silent;     /* nothing at all answers there */
+        char *error;     /* why it does not answer */
+        MemberSign sign; /* asked only where no quorum gave the member list */
+
+        bool has_metrics;
+        EtcdMetrics metrics;
+        MemberData data;
+} ViewMember;
+
+typedef enum ListSource { LIST_NONE, LIST_OF_ONE_MEMBER, LIST_OF_QUORUM } ListSource;
+
+/* An endpoint of this host's root client at which an etcd answers that is not a member. */
+typedef struct ViewStranger {
+        char *url;
+        uint64_t cluster_id, member_id;
+} ViewStranger;
+
+typedef struct ViewCluster {
+        ListSource source;
+        EtcdMembers *list;
+        char *error;      /* why no quorum gave the list */
+        int error_code;   /* with that text */
+        bool id_is_own;   /* the list has the cluster ID of this host's member */
+        char **endpoints; /* of this host's root client */
+
+        /* Without a list: those that this host's files name, or else one for each of the endpoints. */
+        ViewMember *members;
+        char **assumed; /* the names and peer URLs of members from files; NULL: there are none */
+        size_t n_members;
+        ViewStranger *strangers;
+        size_t n_strangers;
+        uint64_t leader;
+        char *alarms; /* as etcd_alarms() has them; NULL: none */
+        int64_t revision;
+
+        int64_t data_revision; /* at which the voters' data was compared */
+        char *data_error;      /* why it could not be */
+} ViewCluster;
+
+/* The strings of the next three are borrowed from ViewSurvey.answer; protocol/survey.h explains the members. */
+typedef struct ViewEndpoint {
+        const char *url, *error;
+        bool skipped, silent;
+        uint64_t cluster_id, member_id;
+} ViewEndpoint;
+
+typedef struct ViewClient {
+        const char *folder, *error, *login_error;
+        bool logged_in;
+        ViewEndpoint *endpoints;
+        size_t n_endpoints;
+} ViewClient;
+
+typedef struct ViewPeer {
+        const char *url, *error;
+        bool refused;
+        uint64_t rate; /* bytes a second; 0: not measured */
+} ViewPeer;
+
+typedef struct ViewSurvey {
+        json_t *answer; /* NULL: not asked, or `error` */
+        char *error;
+        const json_t *failures; /* the parts that could not be tried */
+        ViewClient *clients;
+        size_t n_clients;
+        ViewPeer *peers;
+        size_t n_peers;
+        bool listened;
+        struct {
+                const char *version, *error;
+        } etcd; /* the installed program */
+        struct {
+                const json_t *endpoints;
+                const char *error;
+        } package;
+        struct {
+                const json_t *nodes;
+                const char *error;
+        } cnf;
+} ViewSurvey;
+
+typedef struct ViewHost {
+        char address[ADDRESS_MAX];
+        bool this_host;
+        HostRole role; /* in the job */
+
+        HostFacts facts; /* without an answer: `error` */
+        char *error;
+        int error_code;
+        int64_t clock_skew; /* microseconds that its clock is ahead of this host's */
+        HostAdmin admin;    /* without a name: not asked, or `admin_error` */
+        char *admin_error;
+        ViewSurvey survey;
+} ViewHost;
+
+/* In a rehearsal the new nodes run as a cluster of their own, and stand in the view as learners. */
+typedef struct ViewScratch {
+        uint16_t client_port;
+        const char *peer_trust;      /* PEM: what the members would learn to trust by their restart; NULL: nothing */
+        bool members_refuse_clients; /* the same holds for the certificates of the new nodes' clients */
+} ViewScratch;
+
+typedef struct View {
+        uint64_t now; /* CLOCK_REALTIME */
+        ViewCluster cluster;
+        ViewHost *hosts;
+        size_t n_hosts;
+        const ViewScratch *scratch;    /* NULL: the new nodes run in no scratch cluster */
+        char *installer_dir;           /* the folder of the vendor's installer; NULL: not known */
+        bool installer_cnf_is_current; /* the cluster.cnf in that folder already names the members */
+        struct {
+                const char *id;                /* NULL: no job */
+                const char *vendor_cluster_id; /* NULL: each host's own counts */
+                uint64_t leaving;              /* the member that it takes out; 0: none */
+                bool move_data_aside;
+                const char *replaces; /* the stuck job that ends with it; NULL: none */
+                bool from_backup;     /* the members get the data of a backup, which has so many bytes: */
+                uint64_t backup_bytes;
+        } job;
+} View;
+
+void view_done(View *v);
+void view_hosts_done(View *v);
+void view_cluster_done(ViewCluster *c);
+void view_survey_done(ViewSurvey *s);
+
+/* Takes ownership of an answer of Survey, and reads it. Any content is safe. */
+int view_survey_read(json_t *answer, ViewSurvey *ret) _must_check_;
+
+#define FOREACH_VIEW_MEMBER(m, v)                                                                                      \
+        for (ViewMember *m = (v)->cluster.members; m && m < (v)->cluster.members + (v)->cluster.n_members; m++)
+#define FOREACH_VIEW_HOST(h, v) for (ViewHost *h = (v)->hosts; h && h < (v)->hosts + (v)->n_hosts; h++)
+
+/* Each returns NULL if there is none. An address may be NULL. */
+ViewHost *view_host(const View *v, const char *address);
+ViewHost *view_this_host(const View *v);
+const HostFacts *view_facts(const View *v, const char *address); /* NULL also if the host does not answer */
+ViewMember *view_member_at(const View *v, const char *address);
+ViewMember *view_member_by_id(const View *v, uint64_t id);
+ViewMember *view_member_by_peer(const View *v, const char *peer_url);
+
+/* Adds a member that no member list has confirmed. Without an endpoint it gets the client port at its peer address.
+ * Strings are copied, and may be NULL. Pointers to other members are not valid afterwards. */
+int view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint,
+                       ViewMember **ret) _must_check_;
+
+static inline bool member_answers(const ViewMember *m) {
+        return m->health >= MEMBER_OTHER;
+}
+/* Returns whether the member's etcd runs, though it gives no status: that may need a login, and a login a quorum. */
+static inline bool member_runs_without_status(const ViewMember *m) {
+        return !member_answers(m) && m->sign != SIGN_UNKNOWN;
+}
+
+/* Returns whether the member takes part in the quorum, or would with a vote. One with an alarm or a lag does. */
+static inline bool member_works(const ViewMember *m) {
+        return m && m->health >= MEMBER_ALARM;
+}
+static inline bool member_never_started(const ViewMember *m) {
+        return m && m->name && m->name[0] == '\0';
+}
+static inline const char *member_address(const ViewMember *m) {
+        return m->address[0] ? m->address : NULL;
+}
+/* Returns the address of a member, or else whatever names it. */
+const char *member_label(const ViewMember *m);
+
+const ViewHost *view_newest_backup(const View *v); /* the examined host that has it; NULL: none has one */
+
+size_t view_voters(const View *v);
+size_t view_voters_alive(const View *v);
+bool view_majority_is_alive(const View *v);
+bool view_quorum_is_lost(const View *v); /* so many voters are silent that no quorum can form */
+uint64_t view_db_size(const View *v);    /* the largest */
+
+/* Returns how many working voters may fail, whichever they are, while the others still form a quorum. Voters that are
+ * not connected to each other do not. */
+size_t view_fault_tolerance(const View *v);
+bool view_has_voters_apart(const View *v);
+
+/* Returns a sentence for each alarm with the commands that clear it, or NULL. Caller frees. */
+char *view_explain_alarms(const View *v, bool by_address);
+
+/* Returns the cluster as dhetcd-json(5) has it; NULL on OOM. */
+json_t *view_cluster_to_json(const View *v);

@@ -1,8 +1,0 @@
-/* SPDX-License-Identifier: LGPL-2.1-or-later */
-#pragma once
-
-#include "jobs/core/work.h"
-
-/* Writes FOLDER/configuration.tar: all that is needed to use the snapshot beside it, as this host has it now. */
-int configuration_save(Work *w, const char *folder, const EtcdSnapshot *snapshot, uint64_t etcd_cluster_id,
-                       char **reterr) _must_check_;

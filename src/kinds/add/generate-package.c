@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Page, step 3: config_generator.sh makes a new package for all nodes of the job, in the order of the node numbers,
+ * with the cluster's passwords, and trust in its members. Nothing of any host is changed by it. */
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "deephaven/package.h"
+#include "deephaven/tls/member-tls.h"
+#include "deephaven/tls/package-tls.h"
+#include "engine/hosts.h"
+#include "engine/steps/nodes.h"
+#include "engine/steps/steps.h"
+
+static char *generated_path(const Work *w) {
+        return format("%s/%s/package/dh_etcd_config.tgz", DHETCD_HOST_DIR, w->job);
+}
+
+/* 1: where it has a config.yaml for one member by name, it has one for each. */
+static int has_every_config(const PackageInfo *package, char **reterr) {
+        const char *missing = NULL;
+        bool any = false;
+
+        STRV_FOREACH (name, package->names) {
+                if (strv_contains(package->configured, *name))
+                        any = true;
+                else if (!missing)
+                        missing = *name;
+        }
+        return any && missing ? fail(reterr, -EUCLEAN, "the package has no config.yaml for '%s'", missing) : 1;
+}
+
+/* Addresses of the members and of the job's nodes, by number: as the generator names them. Caller frees. */
+static char **all_nodes(const Work *w) {
+        _cleanup_strv_ char **nodes = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->number > 0 && strv_append(&nodes, h->address) < 0)
+                        return NULL;
+        return TAKE_PTR(nodes);
+}
+
+/* 1: the package has all of them, in our order, and the cluster's ID. The names in it count the nodes from 1; a new one
+ * gets ours when it is unpacked. */
+static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
+        _cleanup_strv_ char **nodes = all_nodes(w);
+
+        if (!nodes)
+                return -ENOMEM;
+        if (strv_length(package->nodes) == 0) /* only the packager can tell, when the new nodes unpack it */
+                return 1;
+        if (!streq(package->cluster_id, w->roster.cluster_id))
+                return fail(reterr, -EUCLEAN, "the package is for cluster %s instead of %s",
+                            package->cluster_id ?: "(none)", w->roster.cluster_id);
+        if (strv_length(package->nodes) != strv_length(nodes))
+                return fail(reterr, -EUCLEAN, "the package lists %zu nodes instead of %zu", strv_length(package->nodes),
+                            strv_length(nodes));
+        for (size_t i = 0; nodes[i]; i++)
+                if (!streq(package->nodes[i], nodes[i]))
+                        return fail(reterr, -EUCLEAN, "the package has %s as node %zu instead of %s", package->nodes[i],
+                                    i + 1, nodes[i]);
+        return has_every_config(package, reterr);
+}
+
+/* A second call sends the same request: it waits for the first, or gets its success. A failure is tried once more. */
+static int call_generator(Work *w, char **reterr) {
+        _cleanup_strv_ char **nodes = all_nodes(w);
+        _cleanup_json_ json_t *servers = json_from_strv(nodes);
+        int r;
+
+        if (!nodes || !servers)
+                return -ENOMEM;
+
+        r = w->generating ? 0 : nodes_membership(w, NODES_DURING_JOB, &w->generating);
+        if (r < 0)
+                return r;
+
+        const GenerateRequest request = {
+                .servers = servers,
+                .cluster_id = w->roster.cluster_id,
+                .membership = w->generating,
+        };
+        return host_generate(work_this_host(w)->client, w->job, step_generate.name, &request,
+                             w->config->step_timeout_usec, reterr);
+}
+
+static void generate_begin_early(void *world) {
+        Work *w = world;
+        HostClient *own = work_this_host(w)->client;
+        char digest[DIGEST_HEX_SIZE];
+
+        /* The script might change the files that the backup is saving. */
+        if (w->config->script_write_paths)
+                return;
+
+        host_standby(own, w->job, step_generate.name, HOST_METHOD(Generate), w->config->step_timeout_usec);
+        if (host_snapshot(own, w->job, step_generate.name, CALL_TIMEOUT, digest, NULL) < 0)
+                return;
+        if (on_hosts(w, is_member, describe_host, NULL) < 0)
+                return;
+
+        host_client_set_ahead(own, true);
+        (void) (call_generator(w, NULL) < 0);
+        host_client_set_ahead(own, false);
+}
+
+/* Warns where clients get a member's certificate in place of the CA that issued it. */
+static void note_if_pinned(Work *w, const Host *h, const Certificates *trusted) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        X509 *anchor;
+
+        if (host_leaves(h) || member_tls_parse(h->facts.tls, &tls, NULL) < 0)
+                return;
+        anchor = certificates_find_anchor(trusted, &tls.client.chain);
+        if (!anchor || X509_cmp(anchor, tls.client.chain.items[0]) != 0 ||
+            X509_NAME_cmp(X509_get_subject_name(anchor), X509_get_issuer_name(anchor)) == 0)
+                return;
+        work_event(w, EVENT_CERTIFICATE_NOTE, LOG_NOTICE, h,
+                   "%s: The CA of its client port is not in its own files, so the package and the clients of new nodes "
+                   "trust its certificate directly. When you renew that certificate, add the CA to their cacert. If "
+                   "CAFile= is set in /etc/dhetcd/dhetcd.conf, jobs distribute the CA",
+                   h->address);
+}
+
+/* The worker trusts what the package's clients trust: the new nodes, and the members. */
+static int trust_package(Work *w, const char *path, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        int r;
+
+        r = package_tls_read_file(path, &tls, reterr);
+        if (r < 0)
+                return r;
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (job_traits(w->request->kind)->adds)
+                        note_if_pinned(w, h, &tls.servers);
+        r = work_trust(w, &tls.servers, reterr);
+        if (r <= 0)
+                return r;
+        return distribute_plan(w, reterr); /* whoever takes the job over must trust them as well */
+}
+
+static int generate_apply(void *world, char **reterr) {
+        Work *w = world;
+        _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w);
+        _cleanup_(package_info_freep) PackageInfo *package = NULL;
+        int r;
+
+        if (!from || !to)
+                return -ENOMEM;
+
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = call_generator(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = package_inspect(from, &package, reterr);
+        if (r < 0)
+                return r;
+
+        r = package_covers(w, package, reterr);
+        if (r < 0)
+                return r;
+
+        r = package_copy(from, to, 0600, reterr);
+        if (r < 0)
+                return r;
+
+        return trust_package(w, to, reterr);
+}
+
+static void generate_foresee(void *world, StepForecast *f) {
+        f->seconds = 2;
+        f->why = "config_generator.sh works on copies, and the cluster keeps its ID and its passwords";
+}
+
+static const char *const scripts[] = { "generate", NULL };
+
+const Step step_generate = {
+        .name = "generate",
+        .title = "Generating the configuration package for all nodes",
+        .changes = CHANGES_THIS_HOST,
+        .scripts = scripts,
+        .undoes = "nothing was changed",
+        .foresee = generate_foresee,
+        .apply = generate_apply,
+        .begin_early = generate_begin_early,
+};

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Page, step 6: "Once the new node's RAFT INDEX is within one step of the indexes of other active nodes, it can be
+ * promoted." */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/steps/steps.h"
+#include "learner.h"
+
+#define PROGRESS_INTERVAL USEC_PER_SEC
+#define BYTES_PER_SEC (20U << 20) /* for the forecast, until the backup has measured the rate */
+
+typedef struct Pace {
+        uint64_t time, index; /* of the first sample */
+        uint64_t reported;
+} Pace;
+
+static void report_sync_progress(Work *w, Pace *pace, uint64_t index, uint64_t leader_index) {
+        uint64_t now = now_boot(), elapsed, rate;
+        Progress progress = { .done = index, .total = leader_index, .what = "entries" };
+
+        if (pace->time == 0)
+                *pace = (Pace){ .time = now, .index = index };
+        if (now - pace->reported < PROGRESS_INTERVAL)
+                return;
+        pace->reported = now;
+
+        elapsed = (now - pace->time) / USEC_PER_SEC;
+        rate = elapsed > 0 && index > pace->index ? (index - pace->index) / elapsed : 0;
+        progress.rate = rate;
+        if (rate > 0 && leader_index > index)
+                work_progress_of(w, work_node(w), &progress,
+                                 "index %" PRIu64 " of %" PRIu64 ", %" PRIu64 " entries/s, about %" PRIu64 " s left",
+                                 index, leader_index, rate, (leader_index - index) / rate);
+        else
+                work_progress_of(w, work_node(w), &progress, "index %" PRIu64 " of %" PRIu64, index, leader_index);
+}
+
+static int sync_apply(void *world, char **reterr) {
+        Work *w = world;
+        uint64_t deadline = now_boot() + w->config->sync_timeout_usec, answered = now_boot();
+        Pace pace = {};
+
+        for (;;) {
+                _cleanup_free_ char *why = NULL;
+                uint64_t index = 0, leader_index = 0;
+                int r;
+
+                r = cluster_caught_up(w, work_node(w), w->config->sync_margin, &index, &leader_index, &why);
+                if (r >= 0)
+                        report_sync_progress(w, &pace, index, leader_index);
+                if (r > 0) /* a leader with few entries may have all of a restored snapshot to send */
+                        r = learner_in_sync(w, &why);
+                if (r > 0)
+                        return 0;
+                if (r == -ECANCELED)
+                        return r;
+                if (r == -EACCES)
+                        return fail(reterr, r, "%s", error_text(why, r));
+                if (leader_index > 0) /* both have answered */
+                        answered = now_boot();
+                if (now_boot() - answered >= w->config->recover_budget_usec)
+                        return fail(reterr, -EHOSTDOWN, "the learner on %s has not answered for %" PRIu64 " s: %s",
+                                    work_node(w)->address, w->config->recover_budget_usec / USEC_PER_SEC,
+                                    error_text(why, -EHOSTDOWN));
+                if (now_boot() >= deadline)
+                        return fail(reterr, -ETIMEDOUT, "the learner on %s is not in sync after %" PRIu64 " s: %s",
+                                    work_node(w)->address, w->config->sync_timeout_usec / USEC_PER_SEC,
+                                    error_text(why, -ETIMEDOUT));
+                r = work_sleep(w, POLL_INTERVAL);
+                if (r < 0)
+                        return r;
+        }
+}
+
+static void sync_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->seconds = 2 + (unsigned) (w->db_size / (w->copy_rate ?: BYTES_PER_SEC));
+        f->why = "the leader sends the new node all of its data; clients are served meanwhile";
+}
+
+const Step step_sync = {
+        .name = "sync",
+        .title = "Waiting until the learner has the leader's data",
+        .asks = CHANGES_NEW,
+        .foresee = sync_foresee,
+        .each_node = true,
+        .apply = sync_apply,
+};

@@ -1,0 +1,348 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Only where a member would not accept a new node as its peer, or the certificates of that node's clients: the members
+ * trust the new CA, or self-signed certificate, beside their own. etcd reads what it trusts only when it starts, so
+ * each is restarted, one at a time. They keep their certificates. */
+
+#include "trust-new-ca.h"
+
+#include "basic/error.h"
+#include "deephaven/tls/member-tls.h"
+#include "deephaven/tls/package-tls.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/steps/steps.h"
+#include "inspect/view.h"
+#include "unpack-beside.h"
+#include "unpack-package.h"
+
+void lacking_done(Lacking *l) {
+        certificates_done(&l->peers);
+        certificates_done(&l->users);
+        certificates_done(&l->unproven);
+}
+
+static int add_missing(Certificates *list, const Certificates *wanted, const Certificates *present) {
+        for (size_t i = 0; i < wanted->n; i++)
+                if (!certificates_contain(present, wanted->items[i]) && certificates_add(list, wanted->items[i]) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+static bool verifies_a_member(const Work *w, X509 *anchor) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_(member_tls_done) MemberTls tls = {};
+
+                if (member_tls_parse(h->facts.tls, &tls, NULL) >= 0 && certificate_verifies(anchor, &tls.peer.chain))
+                        return true;
+        }
+        return false;
+}
+
+static int add_for_peer(const Work *w, Lacking *l, const PortTls *member, const Certificates *chain,
+                        const Certificates *issuers) {
+        X509 *anchor;
+
+        if (chain->n == 0)
+                return 0;
+
+        anchor = certificates_find_anchor(&member->trust, chain);
+        if (!anchor)
+                return certificates_add(&l->peers, certificates_find_anchor(issuers, chain) ?: chain->items[0]);
+
+        return verifies_a_member(w, anchor) ? 0 : certificates_add(&l->unproven, anchor);
+}
+
+/* The layout of the package is the vendor's own, and may not show which certificate a node gets. */
+static bool package_shows(const PackageTls *package, const Host *node) {
+        const PackageNode *packed = package_tls_find(package, node->address);
+
+        return packed && (packed->peer.n > 0 || !packed->has_peer_certificate);
+}
+
+static int add_for_unpacked_node(const Work *w, Lacking *l, const MemberTls *member, const Host *node, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        int r;
+
+        r = member_tls_parse(node->facts.tls, &tls, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", node->address);
+
+        r = member->client.verifies ? add_missing(&l->users, &tls.client.trust, &member->client.trust) : 0;
+        if (r < 0)
+                return r;
+
+        return member->peer.verifies ? add_for_peer(w, l, &member->peer, &tls.peer.chain, &tls.peer.trust) : 0;
+}
+
+static int add_for_node(const Work *w, Lacking *l, const MemberTls *member, const PackageTls *package, const Host *node,
+                        char **reterr) {
+        int r;
+
+        if (!package_shows(package, node))
+                return add_for_unpacked_node(w, l, member, node, reterr);
+
+        r = member->client.verifies ? add_missing(&l->users, &package->users, &member->client.trust) : 0;
+        if (r < 0 || !member->peer.verifies)
+                return r;
+
+        return add_for_peer(w, l, &member->peer, &package_tls_find(package, node->address)->peer, &package->peers);
+}
+
+static int read_package(const Work *w, PackageTls *ret, char **reterr) {
+        _cleanup_free_ char *path = work_package_path(w);
+
+        return path ? package_tls_read_file(path, ret, reterr) : -ENOMEM;
+}
+
+static int add_for_member(const Work *w, Lacking *l, const PackageTls *package, const Host *member, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        int r;
+
+        r = member_tls_parse(member->facts.tls, &tls, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", member->address);
+
+        FOREACH_HOST (node, w, HOSTS_NEW) {
+                r = add_for_node(w, l, &tls, package, node, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int find_lacking(Work *w, const PackageTls *package, Lacking *ret, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                int r = add_for_member(w, ret, package, h, reterr);
+
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int members_find_lacking(Work *w, Lacking *ret, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls package = {};
+        int r;
+
+        r = read_package(w, &package, reterr);
+        if (r < 0)
+                return r;
+
+        return find_lacking(w, &package, ret, reterr);
+}
+
+static bool lacks_any(const Lacking *l) {
+        return l->peers.n > 0 || l->users.n > 0;
+}
+
+static bool package_shows_all(const Work *w, const PackageTls *package) {
+        FOREACH_HOST (node, w, HOSTS_NEW)
+                if (!package_shows(package, node))
+                        return false;
+        return true;
+}
+
+/* The members set up their units while the step's snapshots are taken. */
+static void announce_trust(Work *w) {
+        if (w->step != &step_trust_new_ca) /* "add-early" makes the same check */
+                return;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                host_standby(h->client, w->job, step_trust_new_ca.name, HOST_METHOD(Configure), CALL_TIMEOUT);
+}
+
+/* By the facts of "generate": no member has changed since. */
+static int trust_new_ca_check(void *world, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls package = {};
+        _cleanup_(lacking_done) Lacking lacking = {};
+        int r;
+
+        r = read_package(world, &package, reterr);
+        if (r < 0)
+                return r;
+        if (!package_shows_all(world, &package))
+                return 1;
+
+        r = find_lacking(world, &package, &lacking, reterr);
+        if (r < 0)
+                return r;
+
+        if (lacks_any(&lacking)) {
+                announce_trust(world);
+                return 1;
+        }
+        if (lacking.unproven.n > 0)
+                return 1;
+
+        return skip_step(reterr, "the members already trust the CA");
+}
+
+static bool restart_all(Work *w, const Host *h) {
+        return true;
+}
+
+static int restart_members(Work *w, char **reterr) {
+        return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
+}
+
+static int trust_on_host(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *peers = NULL, *users = NULL;
+        _cleanup_(lacking_done) Lacking lacking = {};
+        int r;
+
+        r = members_find_lacking(w, &lacking, reterr);
+        if (r < 0)
+                return r;
+        peers = certificates_format(&lacking.peers);
+        users = certificates_format(&lacking.users);
+        if (!peers || !users)
+                return -ENOMEM;
+        return host_configure(h->client, w->job, step_trust_new_ca.name,
+                              &(ConfigureRequest){ .peer_trust = peers, .client_trust = users }, CALL_TIMEOUT, reterr);
+}
+
+static int prepare_host(Work *w, Host *h, char **reterr) {
+        int r;
+
+        r = unpack_beside_prepare(w, h, reterr);
+        if (r < 0 || !is_member(w, h))
+                return r;
+
+        host_standby(h->client, w->job, step_trust_new_ca.name, HOST_METHOD(ManageUnit), w->config->step_timeout_usec);
+        return trust_on_host(w, h, reterr);
+}
+
+static int unpack_if_needed(Work *w, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls package = {};
+        int r;
+
+        r = read_package(w, &package, reterr);
+        if (r < 0 || package_shows_all(w, &package))
+                return r;
+
+        work_progress(w, "the package does not show the new nodes' certificates, so it is unpacked there first");
+        return unpack_early(w, reterr);
+}
+
+/* Returns 1 if every member accepts the node's certificate in a handshake, else 0. */
+static int members_accept(Work *w, Host *node, char **reterr) {
+        _cleanup_(view_survey_done) ViewSurvey survey = {};
+        _cleanup_json_ json_t *peers = json_array();
+        size_t accepted = 0;
+        json_t *answer;
+        int r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                (void) json_array_append_new(peers, json_pack("{ss sb}", "url", h->peer_url, "tls", 1));
+
+        r = host_survey(node->client, NULL, &(SurveyRequest){ .peers = peers }, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_survey_read(answer, &survey);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < survey.n_peers; i++)
+                accepted += !survey.peers[i].error;
+        return accepted == work_members(w);
+}
+
+/* The members' files have the CA, but a running etcd trusts what they had at its start. */
+static int restart_if_refused(Work *w, char **reterr) {
+        int r;
+
+        r = unpack_early(w, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (node, w, HOSTS_NEW) {
+                r = members_accept(w, node, reterr);
+                if (r < 0)
+                        return r;
+                if (r > 0)
+                        continue;
+
+                work_progress(
+                        w,
+                        "the members' files have the CA, but a running member refuses %s, so the members are restarted",
+                        node->address);
+                return restart_members(w, reterr);
+        }
+        return 0;
+}
+
+/* The proof comes before the restarts, which would be in vain otherwise. */
+static int prove_trust(Work *w, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls package = {};
+        int r;
+
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_package(w, &package, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_(lacking_done) Lacking lacking = {};
+
+                r = add_for_member(w, &lacking, &package, h, reterr);
+                if (r < 0)
+                        return r;
+                if (lacks_any(&lacking))
+                        return fail(reterr, -EUCLEAN,
+                                    "%s: the trusted-ca-file of %s lacks the new CA that the job has added. Stop the "
+                                    "process that rewrites that file, and start the job again",
+                                    h->address,
+                                    lacking.peers.n > 0 ? "peer-transport-security" : "client-transport-security");
+        }
+        return 0;
+}
+
+static int trust_new_ca_apply(void *world, char **reterr) {
+        _cleanup_(lacking_done) Lacking lacking = {};
+        Work *w = world;
+        bool unpacked;
+        int r;
+
+        r = unpack_if_needed(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = members_find_lacking(w, &lacking, reterr);
+        if (r < 0)
+                return r;
+        if (!lacks_any(&lacking))
+                return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
+
+        unpacked = unpack_was_begun(w);
+        r = unpacked ? on_hosts(w, is_member, trust_on_host, reterr) : on_hosts(w, NULL, prepare_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = prove_trust(w, reterr);
+        if (r < 0)
+                return r;
+
+        work_progress(w, "the CA is new: members are restarted one at a time so that they trust both");
+        return unpacked ? restart_members(w, reterr) : unpack_beside(w, restart_members, reterr);
+}
+
+static void trust_new_ca_foresee(void *world, StepForecast *f) {
+        f->restarts = CHANGES_MEMBERS;
+        f->perhaps = true;
+        f->why = "only if config_generator.sh creates a new CA, because etcd reads its trusted CAs only when it starts";
+}
+
+const Step step_trust_new_ca = {
+        .name = "trust-new-ca",
+        .title = "Making the members trust the new CA in addition to the present one",
+        .changes = CHANGES_MEMBERS,
+        .undoes = "the members get their old files back, without a restart",
+        .foresee = trust_new_ca_foresee,
+        .check = trust_new_ca_check,
+        .apply = trust_new_ca_apply,
+};

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Page, steps 4 and 6: the package goes to every host. A new node unpacks it with the vendor's scripts; its
+ * initial-cluster is the members, the nodes that are added before it, and itself, with the state "existing", and it
+ * takes over what has to be equal on all members. A member keeps the configuration that it runs with; what will be
+ * changed there after the promotion is tried on copies now, so that a host on which it cannot be done is found while
+ * the job can go back. */
+
+#include "unpack-package.h"
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "deephaven/package.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/steps/finish.h"
+#include "engine/steps/nodes.h"
+#include "engine/steps/steps.h"
+#include "shared-settings.h"
+
+#define UNPACKED_EARLY "unpacked-early" /* a note in the log */
+
+int deliver_package(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *path = work_package_path(w), *data = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        size_t size;
+        int r;
+
+        r = path ? read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size) : -ENOMEM;
+        if (r < 0)
+                return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
+        r = digest_bytes(data, size, digest);
+        if (r >= 0)
+                r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);
+        explicit_bzero(data, size);
+        return r;
+}
+
+/* The generator numbers all nodes by their order, whatever numbers the members have. */
+static unsigned place_in_package(Work *w, const Host *node) {
+        unsigned place = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                place += h->number > 0 && h->number <= node->number;
+        return place;
+}
+
+static int unpack_on_host(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
+        _cleanup_json_ json_t *values = NULL;
+
+        values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state",
+                           "existing");
+        if (!number || !values)
+                return -ENOMEM;
+
+        const UnpackRequest request = {
+                .number = number,
+                .values = values,
+                .settings = json_object_get(w->unpacking, "settings"),
+                .rehearsal = job_traits(w->request->kind)->rehearses,
+                .membership = json_object_get(w->unpacking, "membership"),
+        };
+        return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
+}
+
+int unpack_prepare_data(Work *w, Host *h, char **reterr) {
+        return host_prepare_data_directory(h->client, w->job, step_unpack.name,
+                                           &(PrepareDataDirectoryRequest){ .move_aside = w->request->move_data_aside },
+                                           CALL_TIMEOUT, reterr);
+}
+
+static int check_new(Work *w, Host *h, char **reterr) {
+        const HostFacts *facts = &h->facts;
+        int r;
+
+        r = h->unpacked ? 0 : describe_host(w, h, reterr);
+        if (r < 0)
+                return r;
+        if (!facts->has_config)
+                return fail(reterr, -EUCLEAN, "%s: %s is not usable after unpacking: %s", h->address, DH_ETCD_CONFIG,
+                            facts->config_error ?: "it does not exist");
+        if (!streq(facts->config.name, h->name))
+                return fail(reterr, -EUCLEAN, "%s: %s names member '%s' instead of '%s'", h->address, DH_ETCD_CONFIG,
+                            facts->config.name ?: "", h->name);
+        if (!streq(facts->config.initial_advertise_peer_urls, h->peer_url))
+                return fail(reterr, -EUCLEAN, "%s: %s advertises '%s' instead of %s", h->address, DH_ETCD_CONFIG,
+                            facts->config.initial_advertise_peer_urls ?: "", h->peer_url);
+        if (!streq(facts->config.initial_cluster_token, w->roster.cluster_id) ||
+            !streq(facts->cluster_id, w->roster.cluster_id))
+                return fail(reterr, -EUCLEAN, "%s: %s does not belong to cluster %s", h->address, DH_ETCD_LATEST,
+                            w->roster.cluster_id);
+        return 0;
+}
+
+int unpack_use_package(Work *w, Host *h, char **reterr) {
+        if (h->joins == 0)
+                return finish_host(w, h, /* check= */ true, reterr);
+        return unpack_on_host(w, h, reterr);
+}
+
+static int prepare_host(Work *w, Host *h, char **reterr) {
+        int r;
+
+        if (h->unpacked)
+                return 0;
+
+        r = deliver_package(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        r = unpack_use_package(w, h, reterr);
+        if (r < 0 || h->joins == 0)
+                return r;
+
+        return unpack_prepare_data(w, h, reterr);
+}
+
+int unpack_gather_arguments(Work *w, char **reterr) {
+        _cleanup_json_ json_t *settings = NULL, *membership = NULL;
+        const Host *source = settings_source(w);
+        int r;
+
+        if (w->unpacking)
+                return 0;
+        if (!source)
+                return fail(reterr, -EUCLEAN, "no member's %s can be read; see: dhetcd doctor", DH_ETCD_CONFIG);
+
+        r = host_settings(source->client, w->job, CALL_TIMEOUT, &settings, reterr);
+        if (r < 0)
+                return r;
+
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        w->unpacking = json_pack("{sO sO}", "settings", settings, "membership", membership);
+        return w->unpacking ? 0 : -ENOMEM;
+}
+
+/* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
+static int unpack_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        if (txn_recall(w->transaction, UNPACKED_EARLY))
+                return 0;
+
+        r = unpack_gather_arguments(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = on_hosts(w, NULL, prepare_host, reterr);
+        json_decref(TAKE_PTR(w->unpacking));
+        if (r < 0)
+                return r;
+
+        return on_hosts(w, is_new, check_new, reterr);
+}
+
+bool unpack_was_begun(const Work *w) {
+        return work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY);
+}
+
+int unpack_early(Work *w, char **reterr) {
+        int r;
+
+        if (unpack_was_begun(w))
+                return 0;
+
+        r = unpack_apply(w, reterr);
+        if (r < 0)
+                return r;
+
+        return txn_remember(w->transaction, UNPACKED_EARLY, json_true(), reterr);
+}
+
+static void unpack_foresee(void *world, StepForecast *f) {
+        f->seconds = 2;
+        f->why = "the members keep their config.yaml, certificates and keys";
+}
+
+static const char *const scripts[] = { "unpackage-server", "unpackage-client", NULL };
+
+const Step step_unpack = {
+        .name = "unpack",
+        .title = "Unpacking the package on the new nodes",
+        .changes = CHANGES_NEW,
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .scripts = scripts,
+        .undoes = "the new nodes get their old files back",
+        .foresee = unpack_foresee,
+        .apply = unpack_apply,
+};

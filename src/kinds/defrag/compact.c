@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Discards the history of all keys, on request. Their present values stay. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "defrag.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+
+#define COMPACTED "compacted" /* a note in the log: the revision, written before etcd is asked */
+#define NOT_REQUESTED "the keys' old revisions are discarded only with --compact"
+
+static int compact_check(void *world, char **reterr) {
+        const Work *w = world;
+
+        return w->request->compact ? 1 : skip_step(reterr, NOT_REQUESTED);
+}
+
+static int newest_revision(Work *w, void *userdata, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        int64_t *ret = userdata;
+        Host *leader;
+        int r;
+
+        r = cluster_leader(w, &leader, reterr);
+        if (r < 0)
+                return r;
+
+        r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &status, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = status.revision;
+        return 0;
+}
+
+/* Every member compacts in the background, and only the one that was asked tells when it is done. So each is asked
+ * for a revision of its own, the last one for the newest. */
+static int compact_apply(void *world, char **reterr) {
+        Work *w = world;
+        int64_t newest, revision;
+        int r;
+
+        r = cluster_persist(w, newest_revision, &newest, reterr);
+        if (r < 0)
+                return r;
+
+        r = txn_remember(w->transaction, COMPACTED, json_integer(newest), reterr);
+        if (r < 0)
+                return r;
+
+        revision = newest;
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                revision--;
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                if (++revision <= 0)
+                        continue;
+
+                r = etcd_compact(w->etcd, h->client_url, revision, w->config->sync_timeout_usec, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        work_progress(w, "the keys' history before revision %" PRId64 " is discarded", newest);
+        return 0;
+}
+
+char *compact_missing(Work *w) {
+        const json_t *revision = txn_recall(w->transaction, COMPACTED);
+
+        if (!revision)
+                return NULL;
+        return format("the compaction of the history before revision %" JSON_INTEGER_FORMAT
+                      " cannot be undone. The job's backup has that history; see: dhetcd show %s",
+                      json_integer_value(revision), w->job);
+}
+
+static void compact_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->skipped = !w->request->compact;
+        f->why = f->skipped ? NOT_REQUESTED
+                            : "all keys keep their current values; a client that watches or reads from an older "
+                              "revision gets an error";
+}
+
+const Step step_compact = {
+        .name = "compact",
+        .title = "Discarding the history of all keys",
+        .asks = CHANGES_MEMBERS,
+        .undoes = "discarded revisions are not restored, but the backup has them",
+        .foresee = compact_foresee,
+        .check = compact_check,
+        .apply = compact_apply,
+};

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What is known before a defragmentation: which members gain by it, and that the quorum and their disks allow it. A
+ * dead member is left out. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "defrag.h"
+#include "engine/cluster/cluster.h"
+#include "engine/cluster/data-check.h"
+#include "engine/steps/all-members.h"
+#include "inspect/gather.h"
+#include "kinds/add/preflight.h"
+
+#define GAIN_MIN (16 * MIB) /* and a tenth of the database */
+#define WAL_ROOM (128 * MIB)
+#define QUOTA_DEFAULT (2048 * MIB)
+#define LITTLE_GAIN "no member would gain a tenth of its database and 16 MiB"
+
+uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts) {
+        long long configured;
+
+        if (m->has_metrics)
+                return m->metrics.quota ?: UINT64_MAX;
+
+        configured = strtoll(json_get_string(facts->config.settings, "quota-backend-bytes") ?: "0", NULL, 10);
+        if (configured < 0)
+                return UINT64_MAX;
+        return (uint64_t) configured ?: QUOTA_DEFAULT;
+}
+
+static int leave_out_dead(Work *w, const View *v, char **reterr) {
+        if (v->cluster.alarms && strstr(v->cluster.alarms, "CORRUPT")) {
+                _cleanup_free_ char *text = view_explain_alarms(v, /* by_address= */ true);
+
+                return fail(reterr, -EUCLEAN, "%s", text ?: v->cluster.alarms);
+        }
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const ViewMember *m = view_member_by_id(v, h->member_id);
+
+                if (member_works(m) && m->lag <= VOTER_LAG_MAX)
+                        continue;
+                if (member_answers(m))
+                        return fail(reterr, -EHOSTDOWN,
+                                    "member %s does not keep up with the leader; see: dhetcd doctor", h->address);
+                if (h->this_host)
+                        return fail(reterr, -EHOSTDOWN,
+                                    "this host's member does not answer: %s. Start it, or run the command on another "
+                                    "member",
+                                    m->error);
+                host_set_lost(h, true);
+                h->spared = true;
+        }
+        return 0;
+}
+
+/* The pages that a compaction has freed count as unused only after the next write, which NOSPACE forbids. So a full
+ * database is defragmented whatever it reports. */
+static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
+        uint64_t size = m->status.db_size, used = m->status.db_size_in_use;
+
+        if (w->request->force || w->request->compact || !fits_quota(size, defrag_quota(m, &h->facts)))
+                return true;
+        return size >= used + GAIN_MIN && size - used >= size / 10;
+}
+
+/* The copy, and the new database that is made from it, lie beside the old one. */
+static int check_room(const Host *h, const ViewMember *m, char **reterr) {
+        uint64_t needed = m->status.db_size + m->status.db_size_in_use + WAL_ROOM;
+        int64_t free_bytes = h->facts.data_directory.free_bytes;
+
+        if (h->this_host && h->facts.state_with_data)
+                needed += m->status.db_size; /* the backup */
+        if (free_bytes >= 0 && (uint64_t) free_bytes >= needed)
+                return 0;
+
+        return fail(reterr, -ENOSPC,
+                    "%s: %" PRId64 " MiB are free beside etcd's data, and %" PRIu64
+                    " MiB are needed to defragment a copy of the database. Free some space on that host; see: df -h %s",
+                    h->address, free_bytes / (int64_t) MIB, needed / MIB,
+                    h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT);
+}
+
+static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
+        uint64_t quota = defrag_quota(m, &h->facts);
+
+        if (!w->request->compact && !fits_quota(m->status.db_size_in_use, quota))
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
+                           "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64
+                           " MiB. That shrinks only if the keys' history is discarded: dhetcd defrag --compact",
+                           h->address, m->status.db_size_in_use / MIB, quota / MIB);
+}
+
+/* Returns how many members are to be defragmented. The others are marked as spared. */
+static int choose_members(Work *w, const View *v, char **reterr) {
+        int chosen = 0;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const ViewMember *m = view_member_by_id(v, h->member_id);
+                int r;
+
+                h->spared = !is_worth_it(w, h, m);
+                if (h->spared)
+                        continue;
+
+                r = check_room(h, m, reterr);
+                if (r < 0)
+                        return r;
+
+                warn_if_full(w, h, m);
+                chosen++;
+        }
+        return chosen;
+}
+
+/* One or two voters cannot spare a member in any case, and the plan announces their outage. */
+static int check_quorum(Work *w, char **reterr) {
+        size_t voters = work_members(w), alive = 0;
+        const Host *dead = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_lost(h))
+                        dead = h;
+                else
+                        alive += host_is_member(h);
+        if (!dead || !restart_stops_writes(voters, alive))
+                return 0;
+
+        return fail(reterr, -EHOSTDOWN,
+                    "member %s does not answer, so the quorum needs all of the other %zu, and none can be stopped. "
+                    "Bring it back, or remove it from the cluster: dhetcd remove %s",
+                    dead->address, alive, dead->address);
+}
+
+static int examine_members(Work *w, View *v, char **reterr) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        int r;
+
+        r = preflight_open(w, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_list_members(w, &own, /* need_quorum= */ true, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = all_members_plan(w, &own, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_query_members(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_query_metrics(w, v);
+        if (r < 0)
+                return r;
+
+        r = leave_out_dead(w, v, reterr);
+        if (r < 0)
+                return r;
+
+        return all_members_describe(w, v, reterr);
+}
+
+static int defrag_probe_apply(void *world, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        Work *w = world;
+        int chosen, r;
+
+        r = examine_members(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        chosen = choose_members(w, &v, reterr);
+        if (chosen < 0)
+                return chosen;
+        if (chosen == 0 && !v.cluster.alarms) {
+                w->needless = LITTLE_GAIN;
+                return note_summary(w, reterr,
+                                    "nothing was changed, because " LITTLE_GAIN
+                                    ". To discard the keys' history first: dhetcd defrag --compact");
+        }
+
+        r = chosen > 0 ? check_quorum(w, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        r = all_members_judge(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = data_remember(w, reterr);
+        if (r < 0)
+                return r;
+
+        return work_save_plan(w, reterr);
+}
+
+const Step step_defrag_probe = {
+        .name = "defrag-probe",
+        .title = "Checking the quorum, the disk space, and what each member would gain",
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .refuses = true,
+        .apply = defrag_probe_apply,
+};

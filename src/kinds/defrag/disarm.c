@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Clears the alarm NOSPACE once no database is at its quota. If one still is, the job ends as failed, and says so. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "defrag.h"
+#include "engine/cluster/cluster.h"
+#include "engine/steps/all-members.h"
+#include "inspect/gather.h"
+
+#define ALARM_STAYS "alarm-stays" /* a note in the log: the reason */
+#define NOSPACE_AT "NOSPACE at "
+
+/* Returns the member of the next NOSPACE in etcd_alarms()' text, and moves the cursor behind it; 0 at the end. */
+static uint64_t next_alarm(const char **cursor) {
+        const char *at = *cursor ? strstr(*cursor, NOSPACE_AT) : NULL;
+
+        if (!at)
+                return 0;
+        *cursor = at + strlen(NOSPACE_AT);
+        return strtoull(*cursor, NULL, 16);
+}
+
+static bool has_alarm(const View *v, uint64_t member_id) {
+        const char *cursor = v->cluster.alarms;
+
+        for (uint64_t id; (id = next_alarm(&cursor)) != 0;)
+                if (id == member_id)
+                        return true;
+        return false;
+}
+
+/* Returns 1 and the reason if the alarm's cause is not known to be gone, else 0. */
+static int find_cause(const Work *w, const View *v, json_t **ret) {
+        FOREACH_VIEW_MEMBER (m, v) {
+                const Host *h = work_find_member(w, m->id);
+                uint64_t quota;
+
+                if (!h)
+                        continue;
+                if (!member_works(m) && has_alarm(v, m->id)) {
+                        *ret = json_sprintf("%s raised the alarm, and does not answer. Bring it back, or remove it "
+                                            "from the cluster with \"dhetcd remove %s\"; then run: dhetcd defrag",
+                                            h->address, h->address);
+                        return 1;
+                }
+
+                quota = defrag_quota(m, &h->facts);
+                if (member_works(m) && !fits_quota(m->status.db_size, quota)) {
+                        *ret = json_sprintf("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
+                                            " MiB. %s: dhetcd defrag --compact",
+                                            h->address, m->status.db_size / MIB, quota / MIB,
+                                            w->request->compact ? "Delete keys, or raise quota-backend-bytes; then run"
+                                                                : "Discard the keys' history too");
+                        return 1;
+                }
+        }
+        return 0;
+}
+
+static int clear_alarms(Work *w, const View *v, char **reterr) {
+        const char *cursor = v->cluster.alarms;
+        Host *leader;
+        int r;
+
+        r = cluster_leader(w, &leader, reterr);
+        if (r < 0)
+                return r;
+
+        for (uint64_t id; (id = next_alarm(&cursor)) != 0;) {
+                r = etcd_disarm_nospace(w->etcd, leader->client_url, id, ETCD_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return cluster_prove_write(w, leader, reterr); /* a member that is still full raises the alarm again */
+}
+
+static int disarm_apply(void *world, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        Work *w = world;
+        json_t *cause;
+        int r;
+
+        r = view_gather_members(w, &v, reterr);
+        if (r < 0)
+                return r;
+        FOREACH_VIEW_MEMBER (m, &v)
+                if (m->health == MEMBER_ALARM && !v.cluster.alarms)
+                        return fail(reterr, -EAGAIN, "%s reports an alarm that etcd does not list", member_label(m));
+        if (!v.cluster.alarms || !strstr(v.cluster.alarms, NOSPACE_AT))
+                return cluster_forget_probe(w, reterr); /* of a worker that died in this step */
+
+        r = view_query_metrics(w, &v);
+        if (r < 0)
+                return r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, &v);
+        if (r < 0)
+                return r;
+
+        if (find_cause(w, &v, &cause) > 0)
+                return txn_remember(w->transaction, ALARM_STAYS, cause, reterr);
+
+        r = clear_alarms(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        return note_summary(w, reterr, "%s. The alarm NOSPACE is cleared, and etcd takes writes again",
+                            json_string_value(txn_recall(w->transaction, "summary")) ?: "defragmented");
+}
+
+char *disarm_missing(Work *w) {
+        const char *cause = json_string_value(txn_recall(w->transaction, ALARM_STAYS));
+
+        return cause ? format("the alarm NOSPACE stays, and etcd refuses writes: %s", cause) : NULL;
+}
+
+static void disarm_foresee(void *world, StepForecast *f) {
+        f->why = "only if this alarm is raised, and no database is still at its quota";
+}
+
+const Step step_disarm = {
+        .name = "disarm",
+        .title = "Clearing the alarm NOSPACE",
+        .asks = CHANGES_MEMBERS,
+        .foresee = disarm_foresee,
+        .apply = disarm_apply,
+};

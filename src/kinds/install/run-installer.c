@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A program of the installer as a transient unit, whose output comes through a FIFO: it is complete when the unit has
+ * ended. It also has a terminal, as when an operator runs it, since sudo may require one. Nobody types there: whatever
+ * asks a question reads the end of the file. */
+
+#include "install.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/signalfd.h>
+#include <systemd/sd-bus.h>
+#include <systemd/sd-event.h>
+#include <termios.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "systemd/unit-failure.h"
+#include "systemd/unit-io.h"
+#include "systemd/unit-properties.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
+
+#define LINE_MAX_BYTES 8192U
+#define STOP_USEC (10 * USEC_PER_SEC)    /* from SIGTERM to SIGKILL */
+#define STOP_TIMEOUT (60 * USEC_PER_SEC) /* and for systemd to say so */
+#define END_OF_FILE_USEC (250 * USEC_PER_MSEC)
+
+typedef struct Run Run;
+
+/* The pipe, or the terminal. */
+typedef struct Stream {
+        Run *run;
+        int fd;
+        char line[LINE_MAX_BYTES];
+        size_t used;
+} Stream;
+
+struct Run {
+        Work *w;
+        const char *unit;
+        sd_bus *bus;
+        uint64_t timeout; /* what is left until its deadline */
+        UnitIo fifo;      /* it owns the descriptor of `pipe` */
+        Stream pipe, terminal;
+        int terminal_peer; /* the program's end; while it is open here, the terminal does not hang up */
+        char terminal_path[64];
+        InstallerOutput *output;
+        bool canceled;
+};
+
+static void run_done(Run *r) {
+        unit_io_done(&r->fifo);
+        closep(&r->terminal.fd);
+        closep(&r->terminal_peer);
+}
+
+static char *unit_name(const Work *w, const char *program) {
+        return format("dhetcd-installer-%s-%s.service", w->job, program);
+}
+
+/* ---- its lines ---- */
+
+static void end_line(Stream *s) {
+        Run *r = s->run;
+        EventContext context = work_context(r->w, work_this_host(r->w));
+        _cleanup_free_ char *line = installer_line_clean(s->line, s->used);
+        bool error = line && installer_output_add(r->output, line);
+
+        s->used = 0;
+        context.unit = r->unit;
+        if (line)
+                log_event(EVENT_INSTALLER_OUTPUT, error ? LOG_WARNING : LOG_INFO, &context, "%s", line);
+}
+
+/* Whether there may be more at once. */
+static bool read_some(Stream *s) {
+        char data[16384];
+        ssize_t n = read(s->fd, data, sizeof(data));
+
+        for (ssize_t i = 0; i < n; i++) {
+                if (data[i] == '\n' || s->used == sizeof(s->line))
+                        end_line(s);
+                if (data[i] != '\n')
+                        s->line[s->used++] = data[i];
+        }
+        return n > 0 || (n < 0 && errno == EINTR);
+}
+
+/* All processes of the unit have exited: what can be read now is the rest. */
+static void read_rest(Stream *s) {
+        while (s->fd >= 0 && read_some(s))
+                ;
+        if (s->used > 0)
+                end_line(s);
+}
+
+static int on_output(sd_event_source *source, int fd, uint32_t events, void *userdata) {
+        if (!read_some(userdata) && (events & EPOLLHUP))
+                (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
+        return 0;
+}
+
+/* ---- its terminal ---- */
+
+/* Again and again, since sudo and ssh discard what was typed before their question. */
+static int type_end_of_file(sd_event_source *source, uint64_t usec, void *userdata) {
+        const Run *r = userdata;
+
+        (void) (write(r->terminal.fd, &(char){ CEOF }, 1) < 0); /* a full terminal has enough of them */
+        (void) sd_event_source_set_time(source, now_boot() + END_OF_FILE_USEC);
+        return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
+}
+
+static int open_terminal(Run *r, uid_t uid, sd_event *event) {
+        struct termios modes;
+        int k;
+
+        r->terminal.fd = posix_openpt(O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
+        if (r->terminal.fd < 0 || unlockpt(r->terminal.fd) < 0)
+                return -errno;
+        k = ptsname_r(r->terminal.fd, r->terminal_path, sizeof(r->terminal_path));
+        if (k != 0)
+                return -k;
+        r->terminal_peer = open(r->terminal_path, O_RDWR | O_NOCTTY | O_CLOEXEC);
+        if (r->terminal_peer < 0 || tcgetattr(r->terminal_peer, &modes) < 0)
+                return -errno;
+        modes.c_lflag &= ~(tcflag_t) ECHO;
+        modes.c_oflag &= ~(tcflag_t) OPOST;
+        if (tcsetattr(r->terminal_peer, TCSANOW, &modes) < 0 || fchown(r->terminal_peer, uid, (gid_t) -1) < 0)
+                return -errno;
+
+        k = sd_event_add_io(event, NULL, r->terminal.fd, EPOLLIN, on_output, &r->terminal);
+        if (k < 0)
+                return k;
+        return sd_event_add_time(event, NULL, CLOCK_BOOTTIME, 0, 0, type_end_of_file, r);
+}
+
+/* ---- canceling ---- */
+
+bool program_is_canceled(const Work *w) {
+        struct signalfd_siginfo si;
+
+        return read(w->installer_cancel_fd, &si, sizeof(si)) == (ssize_t) sizeof(si) && si.ssi_code != SI_TIMER;
+}
+
+static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *userdata) {
+        Run *r = userdata;
+
+        if (!program_is_canceled(r->w))
+                return 0;
+        r->canceled = true;
+        (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
+        (void) sd_bus_call_method_async(r->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StopUnit", NULL,
+                                        NULL, "ss", r->unit, "replace");
+        return 0;
+}
+
+/* ---- the unit ---- */
+
+static int installer_unit_message(const Run *r, const Program *p, sd_bus_message **ret) {
+        static const char launcher[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
+        _cleanup_free_ char *title = format("Deephaven installer: %s (job %s)", p->name, r->w->job),
+                            *worker = format(DHETCD_JOB_UNIT, r->w->job), *field = format("DHETCD_JOB=%s", r->w->job),
+                            *output = format("DHETCD_OUTPUT=%s", r->fifo.path);
+        UnitProperties u;
+        int k;
+
+        if (!title || !worker || !field || !output)
+                return -ENOMEM;
+        k = unit_properties_open(r->bus, r->unit, title, &u);
+        if (k < 0)
+                return k;
+        unit_property(&u, "Type", "s", "oneshot");
+        unit_property(&u, "AddRef", "b", 1);
+        unit_property(&u, "TimeoutStartUSec", "t", r->timeout);
+        unit_property(&u, "TimeoutStopUSec", "t", (uint64_t) STOP_USEC);
+        unit_property(&u, "BindsTo", "as", 1, worker); /* if that stops, PID 1 stops this one */
+        unit_property(&u, "StandardInput", "s", "null");
+        unit_property(&u, "Environment", "as", 2, "TERM=dumb", output);
+        unit_property(&u, "User", "s", p->user);
+        unit_property(&u, "WorkingDirectory", "s", p->dir);
+        unit_property_log_fields(&u, (const char *const[]){ field, NULL });
+        /* SELinux lets systemd itself execute nothing in a home directory, but the worker may. */
+        unit_property_command(&u, (const char *const[]){ launcher, "terminal", r->terminal_path, NULL }, p->argv);
+        return unit_properties_close(&u, ret);
+}
+
+/* The bus with a loop of its own, on which unit-run.h waits, and so do the pipe and the wish to cancel. */
+static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr) {
+        int r = sd_event_new(ret_event);
+
+        if (r >= 0)
+                r = sd_bus_open_system(ret);
+        if (r >= 0)
+                r = sd_bus_attach_event(*ret, *ret_event, SD_EVENT_PRIORITY_NORMAL);
+        return r < 0 ? fail(reterr, r, "no connection to the system bus: %s", strerror(-r)) : 0;
+}
+
+static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        int k;
+
+        k = unit_io_open_fifo(r->unit, p->uid, &r->fifo, reterr);
+        if (k < 0)
+                return k;
+
+        r->pipe.fd = r->fifo.fd;
+        k = sd_event_add_io(event, NULL, r->pipe.fd, EPOLLIN, on_output, &r->pipe);
+        if (k < 0)
+                return k;
+        if (r->w->installer_cancel_fd >= 0) {
+                k = sd_event_add_io(event, NULL, r->w->installer_cancel_fd, EPOLLIN, on_cancel, r);
+                if (k < 0)
+                        return k;
+        }
+
+        k = open_terminal(r, p->uid, event);
+        if (k < 0) {
+                *r->terminal_path = '\0';
+                work_event(r->w, EVENT_WARNING, LOG_WARNING, NULL,
+                           "\"%s\" runs without a terminal, which sudo may require: %s", p->argv[0], strerror(-k));
+        }
+
+        k = installer_unit_message(r, p, &m);
+        if (k < 0)
+                return k;
+        return unit_run(r->bus, m, r->unit, r->timeout + STOP_TIMEOUT, ret_result, reterr);
+}
+
+static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, const char *why,
+                                     char **reterr) {
+        bool by_signal = streq(state->result, "signal") || streq(state->result, "core-dump");
+
+        if (r->canceled)
+                return fail(reterr, -ECANCELED, "\"%s\" was canceled; its changes so far are kept", p->argv[0]);
+        if (why && unit_failed_in_setup(state))
+                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why);
+        if (streq(state->result, "timeout"))
+                return fail(reterr, -ETIME, "\"%s\" timed out after %llu s, and was stopped", p->argv[0],
+                            (unsigned long long) (r->timeout / USEC_PER_SEC));
+        return fail(reterr, -EREMOTEIO, "\"%s\" failed (%s %d)", p->argv[0], by_signal ? "signal" : "exit status",
+                    state->exec_main_status);
+}
+
+int program_run(Work *w, const Program *p, InstallerOutput *output, char **reterr) {
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_free_ char *unit = unit_name(w, p->name), *result = NULL, *why = NULL;
+        _cleanup_(unit_state_done) UnitState state = {};
+        uint64_t now = now_boot();
+        _cleanup_(run_done) Run run = { .w = w,
+                                        .unit = unit,
+                                        .timeout = p->deadline > now ? p->deadline - now : 1, /* 0 would be no limit */
+                                        .fifo = UNIT_IO_NONE,
+                                        .pipe = { .run = &run, .fd = -EBADF },
+                                        .terminal = { .run = &run, .fd = -EBADF },
+                                        .terminal_peer = -EBADF,
+                                        .output = output };
+        int r, k;
+
+        r = unit ? open_installer_bus(&event, &bus, reterr) : -ENOMEM;
+        if (r < 0)
+                return r;
+        run.bus = bus;
+        work_progress(w, "running \"%s\" in %s as %s", p->argv[0], p->dir, p->user);
+        r = start_installer_unit(&run, p, event, &result, &why);
+        run.canceled = run.canceled || r == -ECANCELED; /* by an operator, with systemctl */
+        if (run.canceled || r == -ETIMEDOUT)            /* until it has ended, it runs */
+                (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
+        if (!result)
+                return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], error_text(why, r));
+        read_rest(&run.pipe);
+        read_rest(&run.terminal);
+
+        k = unit_read_state(bus, unit, &state, reterr);
+        if (k >= 0 && (r < 0 || !streq(state.result, "success")))
+                k = explain_installer_failure(&run, p, &state, why, reterr);
+        if (run.canceled && k >= 0) /* too late for it, and read from the descriptor: the next step shall heed it */
+                (void) kill(getpid(), SIGTERM);
+        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL, NULL, "s",
+                                  unit);
+        return k;
+}
+
+int program_stop_all(Work *w, char **reterr) {
+        static const char *const programs[] = { PROGRAM_CNF, PROGRAM_JAR, PROGRAM_SCRIPT };
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        int r = open_installer_bus(&event, &bus, reterr);
+
+        for (size_t i = 0; i < ELEMENTSOF(programs) && r >= 0; i++) {
+                _cleanup_free_ char *unit = unit_name(w, programs[i]);
+
+                r = unit ? unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, reterr) : -ENOMEM;
+                if (r == -ENOENT) /* it never ran, or has ended */
+                        r = 0;
+        }
+        return r;
+}

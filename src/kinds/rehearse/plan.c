@@ -1,0 +1,311 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A rehearsal tries an addition without touching production. It is made of the addition's own steps, but the new nodes
+ * form an empty cluster of their own, and what the members and clients would have afterwards is tried on copies. It has
+ * no point of no return: its last step is the ordinary rollback, and its recovery always goes back. */
+
+#include "basic/error.h"
+#include "engine/hosts.h"
+#include "engine/judge.h"
+#include "engine/recover/undo-job.h"
+#include "engine/steps/steps.h"
+#include "estimate.h"
+#include "inspect/gather.h"
+#include "kinds/add/preflight.h"
+#include "kinds/add/trust-new-ca.h"
+#include "problems.h"
+#include "scratch.h"
+
+#define CLIENT_PORT "scratch-port"      /* a note in the log */
+#define GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
+
+static uint16_t scratch_port(const Work *w) {
+        return (uint16_t) json_integer_value(txn_recall(w->transaction, CLIENT_PORT));
+}
+
+static int end_trial(Work *w, Trial trial, int result, char **reterr) {
+        int r;
+
+        r = problems_end_trial(w, trial, result, reterr);
+        if (r < 0)
+                return r;
+
+        return estimate_note_step(w, reterr);
+}
+
+/* ---- preflight ---- */
+
+static uint64_t slowest_link(const View *v) {
+        uint64_t rate = 0;
+
+        FOREACH_VIEW_HOST (h, v)
+                for (const ViewPeer *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++)
+                        if (peer->rate > 0 && (rate == 0 || peer->rate < rate))
+                                rate = peer->rate;
+        return rate;
+}
+
+static int choose_port(Work *w, View *v, char **reterr) {
+        uint16_t port = scratch_choose_port(w, v);
+        int r;
+
+        r = txn_remember(w->transaction, CLIENT_PORT, json_integer(port), reterr);
+        if (r < 0 || port == DH_ETCD_CLIENT_PORT)
+                return r;
+
+        work_progress(w, "the scratch cluster will serve on port %u, where no client looks for etcd", port);
+        return preflight_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
+}
+
+static int try_preflight(Work *w, char **reterr) {
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        r = preflight_gather_all(w, &v, reterr);
+        if (r < 0 || w->present)
+                return r;
+
+        r = estimate_note_rate(w, slowest_link(&v), reterr);
+        if (r < 0)
+                return r;
+
+        r = choose_port(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = checks_run(&v, MOMENT_PREFLIGHT, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        r = problems_add_findings(w, &v, &findings, MOMENT_PREFLIGHT, reterr);
+        if (r < 0)
+                return r;
+
+        json_decref(w->roster.baseline);
+        w->roster.baseline = TAKE_PTR(findings.baseline);
+        return work_save_plan(w, reterr);
+}
+
+static int preflight_apply(void *world, char **reterr) {
+        return end_trial(world, TRIAL_PREFLIGHT, try_preflight(world, reterr), reterr);
+}
+
+/* ---- the vendor's scripts ---- */
+
+static int generate_apply(void *world, char **reterr) {
+        return end_trial(world, TRIAL_GENERATE, step_generate.apply(world, reterr), reterr);
+}
+
+static int unpack_apply(void *world, char **reterr) {
+        return end_trial(world, TRIAL_UNPACK, step_unpack.apply(world, reterr), reterr);
+}
+
+static int start_apply(void *world, char **reterr) {
+        return end_trial(world, TRIAL_START, scratch_start(world, reterr), reterr);
+}
+
+/* ---- the gate ---- */
+
+static int gather_gate(Work *w, View *v, char **reterr) {
+        int r;
+
+        view_set_job(v, w);
+        r = view_gather_members(w, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = scratch_add_members(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, v);
+        if (r < 0)
+                return r;
+
+        return view_gather_survey(w, SURVEY_FUTURE_FILES, v);
+}
+
+static bool skips_scratch_cluster(const View *v, const ViewHost *h) {
+        for (const ViewClient *c = h->survey.clients; c && c < h->survey.clients + h->survey.n_clients; c++)
+                for (size_t i = 0; i < c->n_endpoints; i++) {
+                        char address[ADDRESS_MAX];
+                        const ViewHost *to;
+                        uint16_t port;
+
+                        if (!c->endpoints[i].skipped || address_from_url(c->endpoints[i].url, address, &port) < 0)
+                                continue;
+                        to = view_host(v, address);
+                        if (to && to->role == ROLE_JOINING)
+                                return true;
+                }
+        return false;
+}
+
+static void log_untried(Work *w, const View *v) {
+        if (v->scratch->members_refuse_clients)
+                problems_log_untried(w,
+                                     "the new nodes' client certificates at the members, which accept them only after "
+                                     "their restart");
+
+        FOREACH_VIEW_HOST (h, v) {
+                _cleanup_free_ char *what = NULL;
+
+                if (!skips_scratch_cluster(v, h))
+                        continue;
+
+                what = format(
+                        "TLS from the clients of %s to the new nodes, because port %u is blocked; port %u is open",
+                        h->address, v->scratch->client_port, DH_ETCD_CLIENT_PORT);
+                problems_log_untried(w, what ?: h->address);
+        }
+}
+
+static int check_gate(Work *w, const ViewScratch *scratch, char **reterr) {
+        uint64_t deadline = now_boot() + GATE_TIMEOUT;
+
+        for (;;) {
+                _cleanup_(findings_done) Findings findings = {};
+                _cleanup_(view_done) View v = { .scratch = scratch };
+                int r;
+
+                r = gather_gate(w, &v, reterr);
+                if (r < 0)
+                        return r;
+
+                r = checks_run(&v, MOMENT_GATE, w->roster.baseline, &findings);
+                if (r < 0)
+                        return r;
+
+                if (!problems_would_grow(&findings, MOMENT_GATE) || now_boot() >= deadline) {
+                        log_untried(w, &v);
+                        return problems_add_findings(w, &v, &findings, MOMENT_GATE, reterr);
+                }
+
+                r = work_sleep(w, USEC_PER_SEC);
+                if (r < 0)
+                        return r;
+        }
+}
+
+static int try_gate(Work *w, bool *ret_restarts, char **reterr) {
+        _cleanup_(lacking_done) Lacking lacking = {};
+        _cleanup_free_ char *peer_trust = NULL;
+        int r;
+
+        r = estimate_check_transfer(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = members_find_lacking(w, &lacking, reterr);
+        if (r < 0)
+                return r;
+
+        r = certificates_add_all(&lacking.peers, &lacking.unproven);
+        if (r < 0)
+                return r;
+
+        *ret_restarts = lacking.peers.n > 0 || lacking.users.n > 0;
+        peer_trust = certificates_format(&lacking.peers);
+        if (!peer_trust)
+                return -ENOMEM;
+
+        return check_gate(w,
+                          &(ViewScratch){ .client_port = scratch_port(w),
+                                          .peer_trust = lacking.peers.n > 0 ? peer_trust : NULL,
+                                          .members_refuse_clients = lacking.users.n > 0 },
+                          reterr);
+}
+
+static int gate_apply(void *world, char **reterr) {
+        bool restarts = false;
+        int r;
+
+        r = end_trial(world, TRIAL_GATE, try_gate(world, &restarts, reterr), reterr);
+        if (r < 0)
+                return r;
+
+        relay_scripts(world); /* after the rollback, the scripts' output would read as if etcd still ran */
+        return estimate_report(world, restarts, reterr);
+}
+
+/* ---- the plan ---- */
+
+static int roll_back_apply(void *world, char **reterr) {
+        work_no_cancel(world);
+        return undo_hosts(world, reterr);
+}
+
+#define ALL_HOSTS (CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW)
+
+static const Step step_rehearse_preflight = {
+        .name = "preflight",
+        .title = "Checking the cluster and every host",
+        .asks = ALL_HOSTS,
+        .refuses = true,
+        .apply = preflight_apply,
+};
+
+static const Step step_rehearse_generate = {
+        .name = "generate",
+        .title = "Generating the configuration package for all nodes, on copies",
+        .changes = CHANGES_THIS_HOST,
+        .scripts = (const char *const[]){ "generate", NULL },
+        .apply = generate_apply,
+};
+
+static const Step step_rehearse_unpack = {
+        .name = "unpack",
+        .title = "Unpacking the package on the new nodes, without replacing their client folders",
+        .changes = CHANGES_NEW,
+        .asks = ALL_HOSTS,
+        .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
+        .apply = unpack_apply,
+};
+
+/* The configuration has a step of its own, since the script that starts etcd works on the host and not on copies. */
+static int configure_apply(void *world, char **reterr) {
+        int r;
+
+        r = scratch_configure(world, scratch_port(world), reterr);
+        if (r < 0)
+                return problems_end_trial(world, TRIAL_UNPACK, r, reterr);
+
+        return 0;
+}
+
+static const Step step_rehearse_configure = {
+        .name = "scratch",
+        .title = "Configuring the new nodes as an empty cluster of their own",
+        .changes = CHANGES_NEW,
+        .apply = configure_apply,
+};
+
+static const Step step_rehearse_start = {
+        .name = "start",
+        .title = "Starting etcd on the new nodes",
+        .changes = CHANGES_NEW,
+        .scripts = (const char *const[]){ "enable", NULL },
+        .apply = start_apply,
+};
+
+static const Step step_rehearse_gate = {
+        .name = "gate",
+        .title = "Checking clients, peers and settings as the addition would leave them",
+        .asks = ALL_HOSTS,
+        .apply = gate_apply,
+};
+
+static const Step step_rehearse_roll_back = {
+        .name = "roll-back",
+        .title = "Restoring and unlocking every host",
+        .asks = ALL_HOSTS,
+        .apply = roll_back_apply,
+};
+
+static const Step *const rehearse[] = { &step_rehearse_preflight, &step_lock,
+                                        &step_rehearse_generate,  &step_rehearse_unpack,
+                                        &step_rehearse_configure, &step_rehearse_start,
+                                        &step_rehearse_gate,      &step_rehearse_roll_back };
+
+const Plan plan_rehearse = { .steps = rehearse, .n = ELEMENTSOF(rehearse) };

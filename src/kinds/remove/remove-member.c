@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The member leaves the member list, by its ID, and hands over what it leads before. What is removed does not come
+ * back, so this is the point of no return. Then its etcd is stopped, and its data moved aside: it would not start with
+ * them again. */
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/recover/lost-host.h"
+#include "engine/recover/undo-job.h"
+#include "engine/steps/steps.h"
+#include "engine/steps/verify.h"
+#include "remove.h"
+
+/* From now on it is no member for any other step, nor for a worker that goes on. */
+static int forget_member(Work *w, char **reterr) {
+        work_old_member(w)->role = ROLE_LEFT;
+        return work_save_plan(w, reterr);
+}
+
+static int remove_member_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r = remove_check_quorum(w, reterr);
+
+        if (r >= 0)
+                r = undo_remove_node(w, work_old_member(w), /* insist= */ true, reterr);
+        return r < 0 ? r : forget_member(w, reterr);
+}
+
+static int remove_member_happened(void *world, char **reterr) {
+        Work *w = world;
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        int r;
+
+        cluster_note_late(w);
+        r = cluster_wait_late(w, reterr);
+        if (r >= 0)
+                r = cluster_members(w, &members, reterr);
+        if (r < 0 || etcd_members_find_id(members, work_old_member(w)->member_id))
+                return r < 0 ? r : 0;
+        r = forget_member(w, reterr);
+        return r < 0 ? r : 1;
+}
+
+/* With a new node in its place, what was dead has left before that one came. */
+static int remove_member_check(void *world, char **reterr) {
+        Work *w = world;
+
+        return w->request->kind == JOB_REMOVE || host_is_member(work_old_member(w))
+                       ? 1
+                       : skip_step(reterr, "the member was already removed");
+}
+
+const Step step_remove_member = {
+        .name = "remove-member",
+        .title = "Removing the member from the cluster",
+        .point_of_no_return = true,
+        .check = remove_member_check,
+        .apply = remove_member_apply,
+        .happened = remove_member_happened,
+};
+
+/* ---- its host ---- */
+
+static bool is_target(const Work *w, const Host *h) {
+        return host_leaves(h);
+}
+
+/* It has left already: that its data stay where they are is no reason to stop here. */
+int remove_stop_host(Work *w, Host *h, char **reterr) {
+        const char *step = step_remove_stop.name;
+        _cleanup_free_ char *why = NULL;
+        int r = host_unit_verb(h->client, w->job, step, "stop", w->config->step_timeout_usec, reterr);
+
+        if (r >= 0)
+                r = host_unit_verb(h->client, w->job, step, "disable", CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+        r = host_prepare_data_directory(h->client, w->job, step, &(PrepareDataDirectoryRequest){ .move_aside = true },
+                                        CALL_TIMEOUT, &why);
+        if (r < 0)
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "%s: etcd's data was not moved aside: %s",
+                           h->address, error_text(why, r));
+        return 0;
+}
+
+static int remove_stop_apply(void *world, char **reterr) {
+        Work *w = world;
+        Host *target = work_old_member(w);
+
+        return host_is_lost(target) ? lost_host_leave_out(w, target, NULL, reterr)
+                                    : on_hosts(w, is_target, remove_stop_host, reterr);
+}
+
+static int remove_stop_check(void *world, char **reterr) {
+        Work *w = world;
+
+        if (work_replaces_in_place(w))
+                return skip_step(reterr, "the new node is on the same host");
+        return w->request->kind == JOB_REPLACE && host_is_lost(work_old_member(w))
+                       ? skip_step(reterr, "the member is dead")
+                       : 1;
+}
+
+const Step step_remove_stop = {
+        .name = "remove-stop",
+        .title = "Stopping the removed member's etcd, and moving its data aside",
+        .check = remove_stop_check,
+        .apply = remove_stop_apply,
+};
+
+/* ---- the others ---- */
+
+/* No more than what was asked of them before: one that was not healthy then holds up nothing now. */
+static int remove_verify_apply(void *world, char **reterr) {
+        Work *w = world;
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        int r;
+
+        r = cluster_members(w, &members, reterr);
+        if (r < 0)
+                return r;
+        if (etcd_members_find_id(members, work_old_member(w)->member_id))
+                return fail(reterr, -EUCLEAN, "%s is a member again", w->request->old);
+
+        return verify_outcome(w, MOMENT_SHRUNK, reterr);
+}
+
+const Step step_remove_verify = {
+        .name = "remove-verify",
+        .title = "Verifying that the cluster is healthy without the member",
+        .apply = remove_verify_apply,
+};

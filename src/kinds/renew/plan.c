@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "engine/steps/all-members.h"
+#include "engine/steps/steps.h"
+#include "renew.h"
+
+/* clang-format off */
+static const Step *const steps[] = {
+        &step_renew_probe,    /* nothing is changed */
+        &step_lock_members,
+        &step_renew_generate, /* the vendor's package, on copies */
+        &step_renew_prepare,  /* each host unpacks it on copies; what can be known is known now */
+        &step_renew_backup,
+        &step_renew_trust,    /* the first phase: everybody trusts the old and the new certificates */
+        &step_renew_members,  /* one at a time */
+        &step_renew_clients,  /* only where clients have certificates */
+        &step_renew_gate,     /* the point of no return */
+        &step_renew_restart,  /* only where the certificates had expired */
+        &step_renew_finish,
+        &step_renew_retire,
+        &step_verify_members,
+        &step_unlock,
+};
+/* clang-format on */
+
+const Plan plan_renew = { .steps = steps, .n = ELEMENTSOF(steps), .finish_host = renewal_finish_host };

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A renewal after its point of no return. */
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/cluster/rolling-restart.h"
+#include "engine/steps/all-members.h"
+#include "engine/steps/nodes.h"
+#include "inspect/gather.h"
+#include "renew.h"
+
+#define NOT_EXPIRED "no certificate has expired"
+#define RESTART_SECONDS 5U
+
+static int restart_check(void *world, char **reterr) {
+        return renewal_is_expired(world) ? 1 : skip_step(reterr, NOT_EXPIRED);
+}
+
+static int adopt_member(Host *h, const EtcdMember *m) {
+        char *endpoint;
+        int r;
+
+        if (!m) {
+                h->role = ROLE_BYSTANDER; /* config.yaml named it, and etcd does not */
+                h->number = 0;
+                return 0;
+        }
+
+        r = etcd_member_endpoint(m, &endpoint);
+        if (r < 0)
+                return r;
+
+        h->member_id = m->id;
+        if (endpoint) {
+                free(h->client_url);
+                h->client_url = endpoint;
+        }
+        return 0;
+}
+
+/* The roster may have come from config.yaml, without member IDs. */
+static int adopt_member_list(Work *w, void *userdata, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        r = view_list_members(w, &work_this_host(w)->facts, /* need_quorum= */ true, &v, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                r = adopt_member(h, etcd_members_find_peer(v.cluster.list, h->peer_url));
+                if (r < 0)
+                        return r;
+        }
+        return work_set_voters(w);
+}
+
+static int restart_apply(void *world, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        Work *w = world;
+        int restarted, r;
+
+        w->roster.decided = true;
+        r = distribute_plan(w, reterr);
+        if (r < 0)
+                return r;
+
+        restarted = cluster_restart_together(w, &why);
+
+        r = work_open_etcd(w, reterr); /* the root client may have a new certificate */
+        if (r < 0)
+                return r;
+
+        r = work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC, .interval = USEC_PER_SEC }, adopt_member_list,
+                       NULL, reterr);
+        if (r >= 0)
+                r = distribute_plan(w, reterr);
+        if (restarted < 0)
+                return fail(reterr, restarted, "%s", error_text(why, restarted));
+        return r;
+}
+
+static void restart_foresee(void *world, StepForecast *f) {
+        f->skipped = !renewal_is_expired(world);
+        if (f->skipped) {
+                f->why = NOT_EXPIRED;
+                return;
+        }
+
+        f->restarts = CHANGES_MEMBERS;
+        f->outage_seconds = RESTART_SECONDS;
+        f->why = "the quorum may depend on connections that are already open, and a member that restarts alone could "
+                 "not rejoin";
+}
+
+const Step step_renew_restart = {
+        .name = "renew-restart",
+        .title = "Restarting all members together",
+        .asks = CHANGES_MEMBERS,
+        .foresee = restart_foresee,
+        .check = restart_check,
+        .apply = restart_apply,
+};
+
+/* The host does not restart its member again if it has done so in that step. */
+int renewal_finish_host(Work *w, Host *h, char **reterr) {
+        if (!w->roster.decided || !host_is_member(h))
+                return 0;
+        return host_unit_verb(h->client, w->job, step_renew_restart.name, "restart", w->config->step_timeout_usec,
+                              reterr);
+}
+
+/* ---- the files ---- */
+
+static int end_first_phase(Work *w, const char *why, char **reterr) {
+        int r;
+
+        r = first_phase_keep(w, reterr);
+        if (r < 0)
+                return r;
+
+        return note_summary(w, reterr,
+                            "only the first phase of the renewal is done: the members still have their old "
+                            "certificates, and trust the new ones too; %s. Then run: dhetcd renew --continue",
+                            why);
+}
+
+static int drop_added_trust(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *membership = NULL, *clients = json_array();
+        int r;
+
+        if (!clients)
+                return -ENOMEM;
+
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        return host_configure(h->client, w->job, w->step->name,
+                              &(ConfigureRequest){ .membership = membership, .clients = clients }, CALL_TIMEOUT,
+                              reterr);
+}
+
+static int summarize(Work *w, char **reterr) {
+        uint64_t first = UINT64_MAX;
+        char date[32] = "?";
+        time_t seconds;
+        struct tm tm;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                uint64_t client = port_expires(json_object_get(h->facts.tls, "client")),
+                         peer = port_expires(json_object_get(h->facts.tls, "peer"));
+
+                first = client < first ? client : first;
+                first = peer < first ? peer : first;
+        }
+
+        seconds = (time_t) (first / USEC_PER_SEC);
+        if (gmtime_r(&seconds, &tm))
+                (void) strftime(date, sizeof(date), "%F", &tm);
+        return note_summary(w, reterr, "every member has new certificates, valid until %s", date);
+}
+
+static int end_second_phase(Work *w, char **reterr) {
+        int r;
+
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = on_hosts(w, NULL, drop_added_trust, reterr);
+        if (r < 0)
+                return r;
+
+        r = first_phase_forget(reterr);
+        if (r < 0)
+                return r;
+
+        return summarize(w, reterr);
+}
+
+static int finish_apply(void *world, char **reterr) {
+        Work *w = world;
+        const char *pause = json_string_value(txn_recall(w->transaction, RENEWAL_PAUSES));
+        int r;
+
+        r = pause ? end_first_phase(w, pause, reterr) : end_second_phase(w, reterr);
+        if (r < 0)
+                return r;
+
+        return outside_clients_advise(w, reterr);
+}
+
+const Step step_renew_finish = {
+        .name = "renew-finish",
+        .title = "Updating the package, and noting what is left to do",
+        .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .apply = finish_apply,
+};
+
+/* With --force the old CA may be a company's, which the site trusts for reasons of its own. */
+static int retire_check(void *world, char **reterr) {
+        const Work *w = world;
+
+        if (renewal_noted(w, RENEWAL_PAUSES))
+                return skip_step(reterr, "the members still have their old certificates");
+        if (renewal_noted(w, RENEWAL_FORCED))
+                return skip_step(reterr, "with --force, the old CA may not be the generator's");
+        return 1;
+}
+
+static int retire_on_host(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *membership = NULL;
+        int r;
+
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        return host_renew(h->client, w->job, w->step->name,
+                          &(RenewRequest){ .phase = "retire", .membership = membership }, CALL_TIMEOUT, reterr);
+}
+
+static int retire_apply(void *world, char **reterr) {
+        int r;
+
+        r = on_hosts(world, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        return on_hosts(world, NULL, retire_on_host, reterr);
+}
+
+static void retire_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->skipped = w->request->force || (w->request->pauses && !w->request->resumes);
+        f->why = "a running etcd trusts it until its next restart; the CA of the client certificates is kept";
+}
+
+const Step step_renew_retire = {
+        .name = "renew-retire",
+        .title = "Dropping the old CA from the files of members and clients",
+        .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .foresee = retire_foresee,
+        .check = retire_check,
+        .apply = retire_apply,
+};

@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The generator makes a package, and each host unpacks its part on copies. No host is changed by that, so whatever is
+ * wrong with the new certificates refuses the job. */
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "deephaven/package.h"
+#include "deephaven/tls/member-tls.h"
+#include "deephaven/tls/package-tls.h"
+#include "engine/hosts.h"
+#include "engine/steps/nodes.h"
+#include "engine/steps/steps.h"
+#include "kinds/add/unpack-package.h"
+#include "renew.h"
+
+#define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
+#define OF_FIRST_PHASE "the package of the first phase is used"
+
+static int generate_check(void *world, char **reterr) {
+        int r;
+
+        if (!renewal_noted(world, RENEWAL_RESUMED))
+                return 1;
+
+        r = first_phase_take(world, reterr);
+        if (r < 0)
+                return r;
+
+        return skip_step(reterr, OF_FIRST_PHASE);
+}
+
+static int generate_apply(void *world, char **reterr) {
+        return step_generate.apply(world, reterr);
+}
+
+static void generate_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        step_generate.foresee(world, f);
+        if (w->request->resumes)
+                *f = (StepForecast){ .skipped = true, .why = OF_FIRST_PHASE };
+}
+
+/* It has the name of an addition's step, under which the host keeps what the generator has made. */
+const Step step_renew_generate = {
+        .name = "generate",
+        .title = "Generating a package with new certificates for all members",
+        .changes = CHANGES_THIS_HOST,
+        .scripts = (const char *const[]){ "generate", NULL },
+        .undoes = "nothing was changed",
+        .foresee = generate_foresee,
+        .refuses = true,
+        .check = generate_check,
+        .apply = generate_apply,
+};
+
+/* ---- on the hosts ---- */
+
+typedef struct Prepared {
+        json_t *answer;
+        char *error;
+        int r;
+} Prepared;
+
+static int prepare_host(Work *w, Host *h, json_t **ret, char **reterr) {
+        _cleanup_free_ char *number = format("%u", h->number);
+        _cleanup_json_ json_t *membership = NULL;
+        int r;
+
+        if (!number)
+                return -ENOMEM;
+
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        r = deliver_package(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        const RenewRequest request = {
+                .phase = "prepare",
+                .number = h->number > 0 ? number : NULL,
+                .membership = membership,
+        };
+        return host_renew_answer(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, ret, reterr);
+}
+
+static int prepare_in_thread(Work *w, Host *h, void *userdata, char **reterr) {
+        Prepared *p = (Prepared *) userdata + (h - w->roster.hosts);
+
+        p->r = prepare_host(w, h, &p->answer, &p->error);
+        return 0;
+}
+
+static void warn_of_kept(Work *w, const Host *h, const json_t *folders) {
+        _cleanup_free_ char *names = json_array_size(folders) > 0 ? json_join(folders, ", ") : NULL;
+
+        if (names)
+                work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, h,
+                           "%s: the certificates of these client folders are not renewed, because the package has no "
+                           "certificate with a matching user and issuer: %s",
+                           h->address, names);
+}
+
+/* Fills in { ADDRESS: the member's future fact "tls" }. */
+static int prepare_hosts(Work *w, json_t *future, char **reterr) {
+        _cleanup_free_ Prepared *all = calloc(w->roster.n_hosts, sizeof(Prepared));
+        int result;
+
+        if (!all)
+                return -ENOMEM;
+
+        result = query_hosts(w, prepare_in_thread, all);
+        for (size_t i = 0; i < w->roster.n_hosts; i++) {
+                const Host *h = w->roster.hosts + i;
+
+                result = fail_also(reterr, result, all[i].r, all[i].error);
+                warn_of_kept(w, h, json_object_get(all[i].answer, "kept"));
+                (void) json_object_set(future, h->address, json_object_get(all[i].answer, "tls"));
+                json_decref(all[i].answer);
+                free(all[i].error);
+        }
+        return result;
+}
+
+/* ---- the new certificates ---- */
+
+static const char *issuer_of(const Certificates *chain, char ret[static 256]) {
+        return X509_NAME_oneline(X509_get_issuer_name(chain->items[0]), ret, 256) ?: "?";
+}
+
+static const char *date_of(uint64_t usec, char ret[static 32]) {
+        time_t seconds = (time_t) (usec / USEC_PER_SEC);
+        struct tm tm;
+
+        return gmtime_r(&seconds, &tm) && strftime(ret, 32, "%F", &tm) > 0 ? ret : "?";
+}
+
+/* Nothing records who has made a certificate. One whose issuer has another name than the generator's is not its. */
+static int check_port(const Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
+                      const json_t *future, char **reterr) {
+        uint64_t before = port_expires(json_object_get(h->facts.tls, port)),
+                 after = port_expires(json_object_get(future, port));
+        char present[256], generated[256], date[32];
+
+        if (old->n == 0)
+                return 0;
+        if (new->n == 0)
+                return fail(reterr, -EKEYREJECTED, "%s: the package has no %s certificate for it", h->address, port);
+        if (!renewal_noted(w, RENEWAL_FORCED) &&
+            X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
+                return fail(reterr, -EPERM,
+                            "%s: its %s certificate was not issued by config_generator.sh: the issuer is '%s', and the "
+                            "generator's is '%s'. Get a new certificate from that issuer. To replace it anyway: dhetcd "
+                            "renew --force",
+                            h->address, port, issuer_of(old, present), issuer_of(new, generated));
+        if (X509_cmp(old->items[0], new->items[0]) == 0 || (after <= before && after < now_real() + NOTICE_USEC))
+                return fail(reterr, -EKEYEXPIRED,
+                            "%s: config_generator.sh has reused its old %s certificate or CA, which expires on %s. "
+                            "Move the generator's stored keys away, and run the command again",
+                            h->address, port, date_of(after, date));
+        return 0;
+}
+
+/* With password logins a member's files need not have the CA of its client port, but the package's clients do. */
+static int complete_anchor(json_t *future, const Certificates *chain, const PackageTls *package, X509 **ret) {
+        _cleanup_free_ char *pem = NULL;
+
+        *ret = certificates_find_anchor(&package->servers, chain);
+        if (!*ret)
+                return 0;
+
+        pem = certificates_format(&(Certificates){ ret, 1 });
+        return json_object_set_new(json_object_get(future, "client"), "anchor", json_string(pem)) < 0 ? -ENOMEM : 0;
+}
+
+/* Returns 1 if clients that trust the member now have to learn another CA, else 0. */
+static int check_member(Work *w, const Host *h, json_t *future, const PackageTls *package, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls old = {}, new = {};
+        X509 *anchor;
+        int r;
+
+        r = member_tls_parse(h->facts.tls, &old, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", h->address);
+
+        r = member_tls_parse(future, &new, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", h->address);
+
+        r = complete_anchor(future, &new.client.chain, package, &anchor);
+        if (r < 0)
+                return r;
+        if (!anchor)
+                return fail(reterr, -EKEYREJECTED, "%s: the clients in the package do not trust its new certificate",
+                            h->address);
+
+        r = check_port(w, h, "client", &old.client.chain, &new.client.chain, future, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_port(w, h, "peer", &old.peer.chain, &new.peer.chain, future, reterr);
+        if (r < 0)
+                return r;
+
+        r = work_trust(w, &(Certificates){ new.client.chain.items, 1 }, reterr);
+        if (r < 0)
+                return r;
+
+        return !certificate_verifies(anchor, &old.client.chain);
+}
+
+static int check_members(Work *w, json_t *future, char **reterr) {
+        _cleanup_(package_tls_done) PackageTls package = {};
+        _cleanup_free_ char *path = work_package_path(w);
+        bool new_ca = false;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+
+        r = package_tls_read_file(path, &package, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                r = check_member(w, h, json_object_get(future, h->address), &package, reterr);
+                if (r < 0)
+                        return r;
+                new_ca = new_ca || r > 0;
+        }
+        return new_ca ? txn_remember(w->transaction, RENEWAL_NEW_CA, json_true(), reterr) : 0;
+}
+
+/* With expired certificates there is no first phase; the plan has named the clients that need new files. */
+static int decide_pause(Work *w, char **reterr) {
+        _cleanup_free_ char *outside = NULL;
+        int r;
+
+        if (renewal_is_expired(w) || w->request->resumes)
+                return 0;
+        if (w->request->pauses)
+                return txn_remember(w->transaction, RENEWAL_PAUSES, json_string("only the first phase was requested"),
+                                    reterr);
+        if (!renewal_noted(w, RENEWAL_NEW_CA))
+                return 0;
+
+        r = outside_hosts(w, &outside);
+        if (r < 0 || !outside)
+                return r;
+
+        return txn_remember(w->transaction, RENEWAL_PAUSES,
+                            json_sprintf("the clients on %s have to learn the new CA first", outside), reterr);
+}
+
+static int try_trust(Work *w, Host *h, char **reterr) {
+        return renewal_trust_host(w, h, /* check= */ true, reterr);
+}
+
+static int prepare_apply(void *world, char **reterr) {
+        _cleanup_json_ json_t *future = json_object();
+        Work *w = world;
+        int r;
+
+        if (!future)
+                return -ENOMEM;
+
+        r = prepare_hosts(w, future, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_members(w, future, reterr);
+        if (r < 0)
+                return r;
+
+        r = txn_remember(w->transaction, RENEWAL_TLS, TAKE_PTR(future), reterr);
+        if (r < 0)
+                return r;
+
+        r = on_hosts(w, NULL, try_trust, reterr);
+        if (r < 0)
+                return r;
+
+        return decide_pause(w, reterr);
+}
+
+static void prepare_foresee(void *world, StepForecast *f) {
+        f->seconds = 2;
+        f->why = "the job is refused here if a member's certificate was not issued by the generator";
+}
+
+const Step step_renew_prepare = {
+        .name = "renew-prepare",
+        .title = "Unpacking the package on copies, and checking the new certificates",
+        .changes = CHANGES_MEMBERS,
+        .asks = CHANGES_THIS_HOST,
+        .scripts = (const char *const[]){ "unpackage-server", NULL },
+        .undoes = "nothing was changed",
+        .foresee = prepare_foresee,
+        .refuses = true,
+        .apply = prepare_apply,
+};
+
+/* ---- the backup ---- */
+
+#define NO_BACKUP "etcd does not answer; the job does not touch its data"
+
+/* Without a member list the roster has come from config.yaml, and has no member IDs. */
+static bool etcd_is_silent(const Work *w) {
+        return w->roster.hosts[0].member_id == 0;
+}
+
+static int backup_check(void *world, char **reterr) {
+        return etcd_is_silent(world) ? skip_step(reterr, NO_BACKUP) : 1;
+}
+
+static int backup_apply(void *world, char **reterr) {
+        return step_backup.apply(world, reterr);
+}
+
+static void backup_foresee(void *world, StepForecast *f) {
+        step_backup.foresee(world, f);
+        if (etcd_is_silent(world))
+                *f = (StepForecast){ .skipped = true, .why = NO_BACKUP };
+}
+
+const Step step_renew_backup = {
+        .name = "backup",
+        .title = "Saving a backup of etcd's data",
+        .asks = CHANGES_THIS_HOST,
+        .foresee = backup_foresee,
+        .check = backup_check,
+        .apply = backup_apply,
+};

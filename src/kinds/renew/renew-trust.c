@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The first phase: members and clients trust the new certificates beside the old ones, and each host gets the new
+ * package, which trusts both too. etcd reads what it trusts only when it starts, so the members are restarted. */
+
+#include "basic/error.h"
+#include "deephaven/tls/member-tls.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/steps/nodes.h"
+#include "kinds/add/trust-new-ca.h"
+#include "renew.h"
+
+static const json_t *future_of(const Work *w, const char *address) {
+        return json_object_get(txn_recall(w->transaction, RENEWAL_TLS), address);
+}
+
+static int add_lacking(const MemberTls *own, const MemberTls *future, Lacking *l) {
+        const Certificates *peer = &future->peer.chain, *users = &future->client.trust;
+        int r;
+
+        if (own->peer.verifies && peer->n > 0 && !certificates_find_anchor(&own->peer.trust, peer)) {
+                r = certificates_add(&l->peers, certificates_find_anchor(&future->peer.anchor, peer) ?: peer->items[0]);
+                if (r < 0)
+                        return r;
+        }
+
+        for (size_t i = 0; own->client.verifies && i < users->n; i++) {
+                if (certificates_contain(&own->client.trust, users->items[i]))
+                        continue;
+
+                r = certificates_add(&l->users, users->items[i]);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int find_lacking(const Work *w, const Host *h, Lacking *ret, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls own = {};
+        int r;
+
+        if (!host_is_member(h))
+                return 0;
+
+        r = member_tls_parse(h->facts.tls, &own, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (other, w, HOSTS_MEMBERS) {
+                _cleanup_(member_tls_done) MemberTls future = {};
+
+                r = member_tls_parse(future_of(w, other->address), &future, reterr);
+                if (r < 0)
+                        return r;
+
+                r = add_lacking(&own, &future, ret);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static bool lacks_trust(Work *w, const Host *h) {
+        _cleanup_(lacking_done) Lacking lacking = {};
+
+        return find_lacking(w, h, &lacking, NULL) < 0 || lacking.peers.n > 0 || lacking.users.n > 0;
+}
+
+/* The members are named with their future certificates. Nothing is dropped, since these are not all that there are. */
+static int future_membership(const Work *w, json_t **ret) {
+        json_t *node;
+        size_t i;
+        int r;
+
+        r = nodes_membership(w, NODES_DURING_JOB, ret);
+        if (r < 0)
+                return r;
+
+        json_array_foreach (json_object_get(*ret, "members"), i, node)
+                if (json_object_set_new(node, "tls", json_deep_copy(future_of(w, json_get_string(node, "address")))) <
+                    0)
+                        return -ENOMEM;
+        return 0;
+}
+
+int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
+        _cleanup_free_ char *peers = NULL, *users = NULL;
+        _cleanup_(lacking_done) Lacking lacking = {};
+        _cleanup_json_ json_t *membership = NULL, *clients = json_array();
+        int r;
+
+        r = find_lacking(w, h, &lacking, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", h->address);
+
+        peers = certificates_format(&lacking.peers);
+        users = certificates_format(&lacking.users);
+        if (!peers || !users || !clients)
+                return -ENOMEM;
+
+        r = future_membership(w, &membership);
+        if (r < 0)
+                return r;
+
+        const ConfigureRequest request = {
+                .check = check,
+                .made = h->this_host ? "generate" : NULL,
+                .peer_trust = *peers ? peers : NULL,
+                .client_trust = *users ? users : NULL,
+                .membership = membership,
+                .clients = clients,
+        };
+        return host_configure(h->client, w->job, w->step->name, &request, CALL_TIMEOUT, reterr);
+}
+
+static int trust_both(Work *w, Host *h, char **reterr) {
+        return renewal_trust_host(w, h, /* check= */ false, reterr);
+}
+
+/* The hosts' facts are still those from before this step, and so tell which members have to be restarted. */
+static int trust_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = on_hosts(w, NULL, trust_both, reterr);
+        if (r < 0 || renewal_is_expired(w))
+                return r;
+
+        return cluster_rolling_restart(w, w->step->name, lacks_trust, reterr);
+}
+
+static int trust_prove(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = on_hosts(w, is_member, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (lacks_trust(w, h))
+                        return fail(reterr, -EUCLEAN, "%s: its trusted-ca-file does not have the new CA", h->address);
+        return 0;
+}
+
+static void trust_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        if (renewal_is_expired(w) || w->request->resumes)
+                return;
+
+        f->restarts = CHANGES_MEMBERS;
+        f->perhaps = true;
+        f->why = "the members are restarted only if config_generator.sh creates a new CA: one at a time, the leader "
+                 "last";
+}
+
+const Step step_renew_trust = {
+        .name = "renew-trust",
+        .title = "Making members and clients trust the new certificates in addition to the old ones",
+        .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .undoes = "every host gets its old files back, without a restart",
+        .foresee = trust_foresee,
+        .apply = trust_apply,
+        .prove = trust_prove,
+};

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* config.yaml becomes what the member list says: initial-cluster the voters, the state "new", as the vendor leaves
+ * it. A running etcd reads neither again, so nothing is restarted. */
+
+#include "engine/hosts.h"
+#include "engine/steps/steps.h"
+#include "repair.h"
+
+static const char *value_for(const Work *w, const Host *h, const char *id, const char *key) {
+        return json_get_string(json_object_get(repair_find(w, id, h->address), "fix"), key);
+}
+
+static int repair_config_check(void *world, char **ret_why) {
+        Work *w = world;
+
+        return repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL)
+                       ? 1
+                       : skip_step(ret_why, "every config.yaml matches the member list");
+}
+
+static int repair_config_apply(void *world, char **reterr) {
+        Work *w = world;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_json_ json_t *values =
+                        json_pack("{ss* ss*}", "initial-cluster", value_for(w, h, "config-list", "initial-cluster"),
+                                  "initial-cluster-state", value_for(w, h, "config-state", "initial-cluster-state"));
+                int r;
+
+                if (!values)
+                        return -ENOMEM;
+                if (json_object_size(values) == 0)
+                        continue;
+
+                r = host_configure(h->client, w->job, step_repair_config.name, &(ConfigureRequest){ .values = values },
+                                   CALL_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+const Step step_repair_config = {
+        .name = "repair-config",
+        .title = "Writing the member list to config.yaml",
+        .changes = CHANGES_MEMBERS,
+        .check = repair_config_check,
+        .apply = repair_config_apply,
+};

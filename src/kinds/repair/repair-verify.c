@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Runs the doctor again: its findings must be fixed. The learner is removed only then; the locks are ours now. */
+
+#include "basic/error.h"
+#include "engine/steps/steps.h"
+#include "inspect/checks/check.h"
+#include "inspect/gather.h"
+#include "repair.h"
+
+static bool is_later(const char *id) {
+        return streq(id, "dead-learner");
+}
+
+/* What cannot be examined does not count as fixed. */
+static int check_seen(const Work *w, const View *v, char **reterr) {
+        json_t *repair;
+        size_t i;
+
+        if (v->cluster.source != LIST_OF_QUORUM)
+                return fail(reterr, -EHOSTDOWN, "the cluster no longer returns its member list (%s)",
+                            v->cluster.error ?: "no quorum");
+
+        json_array_foreach (repair_list(w), i, repair) {
+                const char *id = json_get_string(repair, "id");
+                const ViewHost *host = view_host(v, json_get_string(repair, "host"));
+
+                if (!is_later(id) && host && host->error)
+                        return fail(reterr, -EHOSTDOWN, "%s: could not check whether \"%s\" is fixed: %s",
+                                    host->address, id, host->error);
+        }
+        return 0;
+}
+
+static int repair_verify_apply(void *world, char **reterr) {
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_(view_done) View v = {};
+        Work *w = world;
+        int r;
+
+        r = view_gather_installation(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_seen(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        for (const Finding *f = findings.first; f; f = f->next)
+                if (!is_later(f->check->id) && repair_find(w, f->check->id, f->host ?: ""))
+                        return fail(reterr, -EUCLEAN, "%s: \"%s\" is not fixed: %s", f->host ?: "the cluster",
+                                    f->check->id, f->evidence);
+        return 0;
+}
+
+const Step step_repair_verify = {
+        .name = "repair-verify",
+        .title = "Checking everything again",
+        .apply = repair_verify_apply,
+};

@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* etcd starts as a cluster of this member alone: the point of no return. From its first answer on clients write to it,
+ * and what it acknowledged must not be lost. */
+
+#include <systemd/sd-id128.h>
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/recover/lost-host.h"
+#include "engine/steps/steps.h"
+#include "rescue.h"
+
+/* Before etcd may be started: in which boot. */
+static int note_boot(Work *w, char **reterr) {
+        char text[SD_ID128_STRING_MAX];
+        sd_id128_t id;
+        int r;
+
+        r = sd_id128_get_boot(&id);
+        if (r < 0)
+                return fail(reterr, r, "the boot ID cannot be read: %s", strerror(-r));
+        return txn_remember(w->transaction, "boot", json_string(sd_id128_to_string(id, text)), reterr);
+}
+
+static int note_once(Work *w, const char *what, char **reterr) {
+        return txn_recall(w->transaction, what) ? 0 : txn_remember(w->transaction, what, json_true(), reterr);
+}
+
+/* Only where it has to be changed: it is tried for days. */
+int rescue_stop_forcing(Work *w, const char *step, char **reterr) {
+        _cleanup_json_ json_t *values = json_pack("{sn}", "force-new-cluster");
+        HostClient *own = work_this_host(w)->client;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        int r;
+
+        if (!values)
+                return -ENOMEM;
+
+        r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0 || (facts.has_config && !facts.config.force_new_cluster))
+                return r;
+
+        return host_configure(own, w->job, step, &(ConfigureRequest){ .values = values }, CALL_TIMEOUT, reterr);
+}
+
+/* Enabled last: no boot starts it with force-new-cluster, with which etcd drops, once more after a crash, what its log
+ * does not call committed yet. */
+int rescue_start_alone(Work *w, const char *step, char **reterr) {
+        Host *own = work_this_host(w);
+        uint64_t timeout = w->config->step_timeout_usec;
+        int r;
+
+        r = host_unit_verb(own->client, w->job, step, "start", timeout, reterr);
+        if (r >= 0)
+                r = note_once(w, "ready", reterr);
+        else if (!host_is_unreachable(r)) /* without an answer it may have started */
+                (void) (note_once(w, "start-failed", NULL) < 0);
+        if (r >= 0 && !w->request->rescue.snapshot)
+                r = rescue_stop_forcing(w, step, reterr);
+        if (r >= 0 && json_is_true(txn_recall(w->transaction, "enabled")))
+                r = host_unit_verb(own->client, w->job, step, "enable", CALL_TIMEOUT, reterr);
+        if (r >= 0)
+                r = rescue_wait_alone(w, timeout, reterr);
+        return r < 0 ? r : note_once(w, "answered", reterr);
+}
+
+bool rescue_has_answered(const Work *w) {
+        return txn_recall(w->transaction, "answered");
+}
+
+/* Returns 1 if the voters that rescue-probe found still have no quorum, else 0: they may have come back since. */
+static int is_still_lost(Work *w) {
+        _cleanup_(view_done) View v = {};
+        json_t *voter;
+        size_t i;
+        int r;
+
+        json_array_foreach ((json_t *) txn_recall(w->transaction, "voters"), i, voter) {
+                ViewMember *m;
+
+                r = view_assume_member(&v, NULL, json_get_string(voter, "peer_url"),
+                                       json_get_string(voter, "client_url"), &m);
+                if (r < 0)
+                        return r;
+                m->vote_unknown = json_is_true(json_object_get(voter, "vote_unknown"));
+        }
+
+        r = quorum_watch(w, &v);
+        if (r < 0)
+                return r;
+        return view_quorum_is_lost(&v);
+}
+
+static int rescue_start_check(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        work_progress(w, "asking the other members once more whether they have a quorum");
+        r = is_still_lost(w);
+        return r != 0 ? r
+                      : fail(reterr, -EEXIST,
+                             "the other members are back and have a quorum, so a rescue would lose the writes that "
+                             "they acknowledge");
+}
+
+/* The last chance to cancel: once requested, the start happens even if nobody waits for it. */
+static int rescue_start_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = work_sleep(w, 0);
+        if (r < 0)
+                return r;
+        work_no_cancel(w);
+        r = note_boot(w, reterr);
+        return r < 0 ? r : rescue_start_alone(w, step_rescue_start.name, reterr);
+}
+
+static int rescue_start_prove(void *world, char **reterr) {
+        Work *w = world;
+
+        return cluster_prove_write(w, work_this_host(w), reterr);
+}
+
+/* The answer is 0, also to a later boot. */
+static int forget_boot(Work *w, char **reterr) {
+        return txn_remember(w->transaction, "boot", json_null(), reterr);
+}
+
+/* Nobody saw how the start ended, so clients may have written, or soon will. That counts, unless the other members
+ * have a quorum again. rescue-release starts etcd where it does not run. */
+static int assume_started(Work *w, char **reterr) {
+        int r = is_still_lost(w);
+
+        return r != 0 ? r : forget_boot(w, reterr);
+}
+
+/* Returns 1 if etcd was ready or may have been, 0 if it never was, and an error if that is not known yet. */
+static int rescue_start_happened(void *world, char **reterr) {
+        Work *w = world;
+        Host *own = work_this_host(w);
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        const char *boot, *state;
+        int r;
+
+        if (txn_recall(w->transaction, "ready"))
+                return 1;
+        r = host_describe(own->client, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0)
+                return r;
+        boot = json_string_value(txn_recall(w->transaction, "boot"));
+        if (boot && !streq(boot, facts.boot_id))
+                return assume_started(w, reterr);
+        state = facts.unit.active_state;
+        if (streq(state, "active"))
+                return 1;
+        if (facts.unit.job)
+                return fail(reterr, -EAGAIN, "%s: a systemd job for %s is still pending", own->address, DH_ETCD_UNIT);
+        if (!streq(state, "inactive") && !streq(state, "failed") && !streq(facts.unit.sub_state, "auto-restart"))
+                return fail(reterr, -EAGAIN, "%s: %s is %s", own->address, DH_ETCD_UNIT, state ?: "unknown");
+        if (!boot)
+                return 0;
+        return txn_recall(w->transaction, "start-failed") ? forget_boot(w, reterr) : assume_started(w, reterr);
+}
+
+/* systemd may be about to start it once more. It is not enabled: that comes after the note that it was ready, and then
+ * nothing is undone. */
+int rescue_stop_again(Work *w, char **reterr) {
+        return !work_was_begun(w, &step_rescue_start, 0)
+                       ? 0
+                       : host_unit_verb(work_this_host(w)->client, w->job, "rescue-start-undo", "stop",
+                                        w->config->step_timeout_usec, reterr);
+}
+
+const Step step_rescue_start = {
+        .name = "rescue-start",
+        .title = "Starting etcd as a cluster of this member alone",
+        .point_of_no_return = true,
+        .check = rescue_start_check,
+        .apply = rescue_start_apply,
+        .prove = rescue_start_prove,
+        .happened = rescue_start_happened,
+};

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/recover/left-out.h"
+#include "engine/steps/steps.h"
+#include "engine/steps/verify.h"
+#include "kinds/restore/restore.h"
+#include "rescue.h"
+
+/* The worker that later stops the members that were left out asks this member by its ID. */
+static int record_cluster(Work *w, Host *own, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        int r;
+
+        r = etcd_status(w->etcd, own->client_url, ETCD_TIMEOUT, &status, reterr);
+        if (r < 0)
+                return r;
+        r = restore_adopt_cluster(w, &status, reterr);
+        if (r < 0)
+                return r;
+        r = restore_act(w, own, step_rescue_verify.name, "finish", reterr);
+        if (r < 0)
+                return r;
+        r = work_save_plan(w, reterr);
+        if (r < 0)
+                return r;
+        return left_out_record(w, reterr);
+}
+
+/* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */
+static int rescue_verify_apply(void *world, char **reterr) {
+        Work *w = world;
+        Host *own = work_this_host(w);
+        uint64_t timeout = w->config->step_timeout_usec;
+        int r;
+
+        r = host_unit_verb(own->client, w->job, step_rescue_verify.name, "start", timeout, reterr);
+        if (r < 0)
+                return r;
+        r = rescue_wait_alone(w, timeout, reterr);
+        if (r < 0)
+                return r;
+        r = cluster_prove_write(w, own, reterr);
+        if (r < 0)
+                return r;
+        r = record_cluster(w, own, reterr);
+        if (r < 0)
+                return r;
+
+        /* A rescue has no baseline, so what is found is a warning. */
+        r = verify_outcome(w, MOMENT_SHRUNK, reterr);
+        if (r < 0)
+                return r;
+
+        left_out_report(w);
+        return 0;
+}
+
+const Step step_rescue_verify = {
+        .name = "rescue-verify",
+        .title = "Verifying that this member is a healthy cluster of its own",
+        .apply = rescue_verify_apply,
+};

@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* How a backup becomes the data of members: what is found out before, and its way to each host. */
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <systemd/sd-id128.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "engine/hosts.h"
+#include "engine/recover/left-out.h"
+#include "protocol/method-files.h"
+#include "restore.h"
+
+#define NOTE "restore" /* { "token", "bump", "revision": the least after the restore, "old_cluster": hexadecimal } */
+#define CHUNK ((size_t) 2 << 20)
+#define STAGE_TIMEOUT (3600 * USEC_PER_SEC)
+#define REVISION_MARGIN 10000000 /* for what clients write until the members are stopped */
+
+void restore_say(Work *w, const char *fmt, ...) {
+        _cleanup_free_ char *text = NULL;
+        va_list ap;
+
+        va_start(ap, fmt);
+        text = format_args(fmt, ap);
+        va_end(ap);
+        work_event(w, w->transaction ? EVENT_RESCUE_PLAN : EVENT_JOB_NOTE, LOG_NOTICE, NULL, "%s", text ?: fmt);
+}
+
+/* ---- before anything is changed ---- */
+
+static bool gets_data(const Work *w, const Host *h) {
+        return w->request->kind == JOB_RESCUE ? h->this_host : host_is_member(h);
+}
+
+/* All members must restore alike, so the revision is raised only if each of them can do that. */
+static int check_programs(Work *w, bool *ret_bumps, char **reterr) {
+        *ret_bumps = true;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                _cleanup_json_ json_t *answer = NULL;
+                int r;
+
+                if (!gets_data(w, h))
+                        continue;
+                r = host_check_restore(h->client, CALL_TIMEOUT, &answer, reterr);
+                if (r < 0)
+                        return r;
+                *ret_bumps = *ret_bumps && json_is_true(json_object_get(answer, "bumps"));
+        }
+        return 0;
+}
+
+/* Without a quorum the present revision may be unknown, and an earlier restore may have raised it. No cluster makes a
+ * million revisions a second, so the time in microseconds is above all of them. */
+static int64_t choose_revision(const Backup *b, const View *v) {
+        int64_t known = b->revision, now = (int64_t) now_real();
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_answers(m) && m->status.revision > known)
+                        known = m->status.revision;
+        return known + REVISION_MARGIN > now ? known + REVISION_MARGIN : now;
+}
+
+static uint64_t old_cluster_id(const Backup *b, const View *v) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (m->health > MEMBER_OTHER)
+                        return m->status.cluster_id;
+        return strtoull(json_get_string(b->manifest, "etcd_cluster_id") ?: "0", NULL, 16);
+}
+
+static void report_backup(Work *w, bool bumps) {
+        const Backup *b = w->backup;
+        _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
+        char time[64];
+
+        restore_say(w, "Found: %s was restored into a throwaway etcd and read: %" PRIu64 " KiB, revision %" PRId64 ".",
+                    b->path, b->bytes >> 10, b->revision);
+        if (!b->manifest)
+                restore_say(w, "The backup has etcd's data only: no configuration, client folders, package or "
+                               "cluster.cnf. The hosts keep theirs.");
+        if (!b->has_checksum)
+                restore_say(w, "The backup is a copied database. It has no checksum, and lacks what etcd had only in "
+                               "its WAL when it was copied.");
+        restore_say(w, "Lost: everything that was written after %s%s, changes of etcd's users and passwords included.",
+                    backup_time(b->usec, time), b->manifest ? "" : " (the time of the file)");
+
+        if (b->changes_passwords)
+                restore_say(w, "The client folders and the package on the job's hosts get the passwords of the backup. "
+                               "Other hosts of the installation are locked out until the installer has run.");
+        if (b->locked_out)
+                restore_say(w, "Locked out: the client folders %s, whose passwords are not valid in the backup's data.",
+                            locked_out ?: "?");
+        if (bumps)
+                restore_say(w, "The revision is raised, so that watchers get an error instead of missing writes. "
+                               "Deephaven's processes must be restarted afterwards.");
+        else
+                restore_say(w,
+                            "The revision falls to %" PRId64
+                            ", because raising it needs etcd 3.4.27 or 3.5.10. Watchers miss writes without an error "
+                            "until Deephaven's processes are restarted.",
+                            b->revision);
+}
+
+int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) {
+        char token[SD_ID128_STRING_MAX];
+        int64_t revision;
+        sd_id128_t id;
+        bool bumps;
+        int r;
+
+        r = check_programs(w, &bumps, reterr);
+        if (r < 0)
+                return r;
+        r = proof_run(w, w->request->rescue.snapshot, own, reterr);
+        if (r < 0)
+                return r;
+
+        report_backup(w, bumps);
+        if (!w->transaction)
+                return 0;
+
+        /* With the vendor's token the old cluster ID would come back, and old members could take part. */
+        r = sd_id128_randomize(&id);
+        if (r < 0)
+                return r;
+        revision = bumps ? choose_revision(w->backup, v) : w->backup->revision;
+        return txn_remember(w->transaction, NOTE,
+                            json_pack("{ss sI sI so}", "token", sd_id128_to_string(id, token), "bump",
+                                      (json_int_t) (revision - w->backup->revision), "revision", (json_int_t) revision,
+                                      "old_cluster", json_sprintf("%" PRIx64, old_cluster_id(w->backup, v))),
+                            reterr);
+}
+
+/* ---- the way to a host ---- */
+
+/* Returns whether this host needs no copy, since the backup is a file of its own on the same file system. */
+static bool link_backup(const Work *w) {
+        _cleanup_free_ char *folder = format("%s/%s/" PACKAGE_FOLDER, DHETCD_HOST_DIR, w->job),
+                            *to = format("%s/" BACKUP_SNAPSHOT, folder ?: "");
+
+        return job_id_is_valid(w->request->rescue.snapshot) && folder && to && mkdir_durable(folder, 0700) >= 0 &&
+               linkat(AT_FDCWD, w->backup->path, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
+}
+
+static int deliver_backup(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *chunk = malloc(CHUNK);
+        uint64_t begun = now_boot(), reported = begun;
+        const Backup *b = w->backup;
+
+        if (!chunk)
+                return -ENOMEM;
+        if (h->this_host && link_backup(w))
+                return 0;
+
+        for (uint64_t at = 0; at < b->bytes; at += CHUNK) {
+                size_t size = b->bytes - at < CHUNK ? (size_t) (b->bytes - at) : CHUNK;
+                int r;
+
+                r = backup_read(b, at, chunk, size, reterr);
+                if (r < 0)
+                        return r;
+                r = host_deliver_backup(h->client, w->job, at, chunk, size, w->config->step_timeout_usec, reterr);
+                if (r < 0)
+                        return r;
+
+                if (now_boot() - reported < 2 * USEC_PER_SEC)
+                        continue;
+                reported = now_boot();
+                work_progress_of(w, h,
+                                 &(Progress){ .done = at + size,
+                                              .total = b->bytes,
+                                              .rate = (at + size) * USEC_PER_SEC / (reported - begun),
+                                              .what = "bytes" },
+                                 "%s has %" PRIu64 " of %" PRIu64 " MiB", h->address, (at + size) >> 20,
+                                 b->bytes >> 20);
+        }
+        return 0;
+}
+
+int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
+        const json_t *note = txn_recall(w->transaction, NOTE);
+        int r;
+
+        r = describe_host(w, h, reterr);
+        if (r < 0)
+                return r;
+        if (!streq(h->facts.data_directory.state, "in-use")) {
+                r = host_prepare_data_directory(h->client, w->job, w->step->name, &(PrepareDataDirectoryRequest){},
+                                                CALL_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = deliver_backup(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        /* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
+        const RestoreRequest request = {
+                .action = "stage",
+                .sha256 = w->backup->sha256,
+                .cluster = cluster,
+                .token = json_get_string(note, "token"),
+                .bump = json_get_integer(note, "bump", 0),
+                .keep_used = w->request->kind == JOB_RESCUE,
+        };
+        return host_restore(h->client, w->job, w->step->name, &request, STAGE_TIMEOUT, reterr);
+}
+
+int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) {
+        _cleanup_json_ json_t *left_out = left_out_addresses(w);
+        const RestoreRequest request = {
+                .action = action,
+                .kind = job_traits(w->request->kind)->name,
+                .left_out = left_out,
+        };
+
+        if (!left_out)
+                return -ENOMEM;
+        return host_restore(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
+}
+
+const json_t *restore_passwords(const Work *w) {
+        return w->backup && json_object_size(w->backup->passwords) > 0 ? w->backup->passwords : NULL;
+}
+
+/* ---- afterwards ---- */
+
+static int set_cluster_id(Work *w, Host *h, char **reterr) {
+        const char *old = json_get_string(txn_recall(w->transaction, NOTE), "old_cluster");
+        _cleanup_json_ json_t *change =
+                json_pack("{ss so}", "from", old, "to", json_sprintf("%" PRIx64, w->roster.etcd_cluster_id));
+
+        if (!change)
+                return -ENOMEM;
+        return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .etcd_cluster_id = change },
+                              CALL_TIMEOUT, reterr);
+}
+
+/* A host that has taken the job over has no such note, and nor has a rescue that an earlier release began. */
+int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) {
+        const json_t *note = txn_recall(w->transaction, NOTE);
+
+        w->roster.etcd_cluster_id = status->cluster_id;
+        if (!note)
+                return 0;
+
+        if (status->revision < json_get_integer(note, "revision", 0))
+                return fail(reterr, -EUCLEAN,
+                            "the cluster has revision %" PRId64 ", so it does not have the restored data",
+                            status->revision);
+        return on_hosts(w, NULL, set_cluster_id, reterr);
+}

@@ -1,0 +1,373 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* All that a restore can know before it changes anything: who the members are, which of them take part, and that the
+ * backup is good. */
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "engine/cluster/cluster.h"
+#include "engine/cluster/quorum.h"
+#include "engine/hosts.h"
+#include "engine/judge.h"
+#include "engine/recover/left-out.h"
+#include "engine/recover/lost-host.h"
+#include "inspect/gather.h"
+#include "restore.h"
+
+typedef struct Probe {
+        HostFacts own;
+        View view;
+        bool from_backup; /* this host knows no cluster, so the members are the backup's */
+} Probe;
+
+static void probe_done(Probe *p) {
+        view_done(&p->view);
+        host_facts_done(&p->own);
+}
+
+/* ---- the members ---- */
+
+/* A client without a login still shows whether an etcd runs at an address. */
+static int assume_members_of_backup(Work *w, Probe *p, char **reterr) {
+        json_t *member;
+        size_t i;
+        int r;
+
+        if (!w->backup->manifest || !w->backup->package || !json_get_string(w->backup->manifest, "cluster_id"))
+                return fail(reterr, -ENOENT,
+                            "this host has no etcd configuration, and %s contains none. Use an archive from \"dhetcd "
+                            "backup --export\", or let the installer create a cluster and restore into that",
+                            w->backup->path);
+
+        p->from_backup = true;
+        view_cluster_done(&p->view.cluster);
+        json_array_foreach (json_object_get(w->backup->manifest, "members"), i, member) {
+                ViewMember *m;
+
+                if (i >= JOB_NODES_MAX || !json_get_string(member, "name") || !json_get_string(member, "peer_url"))
+                        return fail(reterr, -EBADMSG, "%s is damaged: its list of members is invalid", w->backup->path);
+                r = view_assume_member(&p->view, json_get_string(member, "name"), json_get_string(member, "peer_url"),
+                                       NULL, &m);
+                if (r < 0)
+                        return r;
+        }
+
+        r = work_trust(w, &(Certificates){}, reterr);
+        if (r < 0 || w->etcd)
+                return r;
+        return etcd_client_new(&(EtcdOptions){ .unverified = true, .cancel_fd = w->cancel_fd }, &w->etcd, reterr);
+}
+
+static int find_members(Work *w, Probe *p, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        int r;
+
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+        r = host_describe(own, CALL_TIMEOUT, &p->own, reterr);
+        if (r < 0)
+                return r;
+        if (p->own.config_error)
+                return fail(reterr, -EUCLEAN, "%s", p->own.config_error);
+        p->view.now = now_real();
+        if (!p->own.has_config && path_exists(DH_ROOT_CLIENT_DIR) == 0)
+                return assume_members_of_backup(w, p, reterr);
+
+        r = work_seed_trust(w, &p->own, reterr);
+        if (r < 0)
+                return r;
+        r = work_open_etcd(w, reterr);
+        if (r < 0)
+                return r;
+        r = view_list_members(w, &p->own, /* need_quorum= */ false, &p->view, reterr);
+        if (r < 0)
+                return r;
+        if (!p->view.cluster.list && !p->view.cluster.assumed)
+                return assume_members_of_backup(w, p, reterr);
+        return view_query_members(w, &p->view);
+}
+
+static int compare_names(const void *a, const void *b) {
+        return strverscmp(((const ViewMember *) a)->name ?: "", ((const ViewMember *) b)->name ?: "");
+}
+
+/* A node that is not known to vote is left out: a restored cluster has voters only. */
+static int plan_hosts(Work *w, Probe *p, char **reterr) {
+        unsigned number = 0;
+        Host *h;
+        int r;
+
+        qsort(p->view.cluster.members, p->view.cluster.n_members, sizeof(ViewMember), compare_names);
+        FOREACH_VIEW_MEMBER (m, &p->view) {
+                if (!member_address(m) || address_check(m->address) < 0 || !m->peer_url)
+                        return fail(reterr, -EUCLEAN, "the peer URL of the member %s has no IP address",
+                                    member_label(m));
+
+                if (m->learner || m->vote_unknown || member_never_started(m)) {
+                        restore_say(w, "Left out: %s, which is not known to be a voting member.", m->address);
+                        r = left_out_add(w, m->address, m->peer_url, m->id);
+                        if (r < 0)
+                                return r;
+                        continue;
+                }
+
+                r = work_add_host(w, m->address, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
+                if (r < 0)
+                        return r;
+                h->role = ROLE_MEMBER;
+        }
+
+        h = work_this_host(w);
+        if (h && !host_is_member(h))
+                return fail(reterr, -EINVAL, "this host is not known to be a voting member; run the restore on one");
+        if (h)
+                return 0;
+        if (p->from_backup)
+                return fail(reterr, -EINVAL,
+                            "this host has no etcd configuration, and none of the addresses of the backup's members. "
+                            "Run the restore on a host that has one of them, or let the installer create a cluster and "
+                            "restore into that");
+        return work_add_this_host(w, &p->own, &h, reterr);
+}
+
+/* ---- who takes part ---- */
+
+static void leave_out(Host *h, ViewHost *host) {
+        h->role = host->role = ROLE_LEFT;
+        host_set_lost(h, true);
+        host_facts_done(&host->facts);
+        host->facts = (HostFacts){};
+}
+
+/* A host whose etcd runs cannot be left out: nobody could stop it. Returns the number of those that are. */
+static size_t leave_silent_out(Work *w, View *v) {
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                ViewHost *host = view_host(v, h->address);
+                const ViewMember *m = view_member_at(v, h->address);
+
+                if (h->this_host || (host->error_code != -EHOSTUNREACH && host->error_code != -ETIMEDOUT))
+                        continue;
+                if (member_answers(m) || member_runs_without_status(m) || quorum_peer_answers(w, h->peer_url))
+                        continue;
+
+                restore_say(w,
+                            "Left out: %s, which does not answer. It is removed from the clients' endpoints, and its "
+                            "etcd is stopped when it returns.",
+                            h->address);
+                leave_out(h, host);
+                n++;
+        }
+        return n;
+}
+
+static int find_cluster_id(Work *w, const Probe *p, char **reterr) {
+        const char *id = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                if (!h->facts.has_config)
+                        continue;
+                if (p->from_backup)
+                        return fail(reterr, -EINVAL,
+                                    "%s has an etcd configuration, and this host has none. Run the restore there",
+                                    h->address);
+                if (id && !streq(id, h->facts.cluster_id))
+                        return fail(reterr, -EUCLEAN,
+                                    "%s is configured for cluster %s, and other members for %s; see: dhetcd doctor",
+                                    h->address, h->facts.cluster_id ?: "?", id);
+                if (!streq(h->facts.config.initial_advertise_peer_urls, h->peer_url) ||
+                    !streq(h->facts.config.name, h->name))
+                        return fail(reterr, -EUCLEAN,
+                                    "%s: %s does not belong to the member %s at %s; see: dhetcd doctor", h->address,
+                                    DH_ETCD_CONFIG, h->name, h->peer_url);
+                id = h->facts.cluster_id;
+        }
+
+        id = id ?: json_get_string(w->backup->manifest, "cluster_id");
+        if (!id || *id == '\0' || *id == '.' || strchr(id, '/'))
+                return fail(reterr, -ENOENT, "neither a member's link %s nor the backup names the cluster",
+                            DH_ETCD_LATEST);
+        w->roster.cluster_id = strdup(id);
+        return w->roster.cluster_id ? 0 : -ENOMEM;
+}
+
+static int plan_fresh_hosts(Work *w, View *v, char **reterr) {
+        bool same_cluster = streq(w->roster.cluster_id, json_get_string(w->backup->manifest, "cluster_id"));
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                ViewHost *host = view_host(v, h->address);
+
+                if (!host_is_fresh(w, h))
+                        continue;
+
+                if (same_cluster && restore_package_number(w->backup, h->address) > 0) {
+                        restore_say(w, "%s has no etcd configuration, and gets the backup's.", h->address);
+                        host->role = ROLE_JOINING;
+                } else if (h->this_host)
+                        return fail(reterr, -ENOENT,
+                                    "this host has no etcd configuration, and the backup has none for %s", h->address);
+                else {
+                        restore_say(w,
+                                    "Left out: %s, because neither the host nor the backup has an etcd configuration "
+                                    "for it.",
+                                    h->address);
+                        leave_out(h, host);
+                }
+        }
+        return 0;
+}
+
+/* Without a member list the roster comes from this host's config.yaml, which may have missed a change of members. */
+static void warn_of_unknown_members(Work *w, const View *v) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+
+                if (v->cluster.list || cluster_entries_parse(h->facts.config.initial_cluster ?: "", &entries, NULL) < 0)
+                        continue;
+                for (size_t i = 0; i < entries->n; i++)
+                        if (!view_member_by_peer(v, entries->items[i].peer_url))
+                                restore_say(
+                                        w,
+                                        "%s lists the member %s, and this host does not. It is neither restored nor "
+                                        "stopped; if it is a member, run the restore on %s.",
+                                        h->address, entries->items[i].peer_url, h->address);
+        }
+}
+
+/* Locks that other jobs hold are not waited for: those jobs may be unable to end without a quorum. */
+static int check_locks(Work *w, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                const char *job = h->facts.lock.job;
+
+                if (job && !streq(job, w->request->rescue.job))
+                        return fail(reterr, -EBUSY,
+                                    "%s is locked by job %s of %s. If that job is stuck, run on its host (copy an "
+                                    "exported backup there if it has none): dhetcd restore %s %s. If that host is "
+                                    "lost, first run here: dhetcd recover --takeover %s",
+                                    h->address, job, h->facts.lock.coordinator ?: "?", w->request->rescue.snapshot, job,
+                                    job);
+        }
+        return 0;
+}
+
+/* A stuck addition may have promoted its nodes. They are left out, and may have a quorum among themselves. */
+static size_t count_possible_voters(const View *v) {
+        size_t n = 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                n += m->vote_unknown && !m->learner;
+        return n;
+}
+
+static int examine_hosts(Work *w, Probe *p, char **reterr) {
+        size_t possible = count_possible_voters(&p->view), voters = work_members(w) + possible, silent;
+        View *v = &p->view;
+        int r;
+
+        r = view_gather_hosts(w, DETAIL_EXAMINE, v);
+        if (r < 0)
+                return r;
+
+        silent = leave_silent_out(w, v) + possible;
+        if (silent > voters / 2 && !w->request->rescue.others_are_off)
+                return fail(reterr, -EHOSTUNREACH,
+                            "%zu of %zu members do not answer. If they are only unreachable from this host, they would "
+                            "continue as a second cluster. Bring them back, or make sure that they are off and add "
+                            "--others-are-off",
+                            silent, voters);
+
+        r = find_cluster_id(w, p, reterr);
+        if (r < 0)
+                return r;
+        r = plan_fresh_hosts(w, v, reterr);
+        if (r < 0)
+                return r;
+        if (work_members(w) == 0)
+                return fail(reterr, -EHOSTUNREACH, "no member can take part in the restore");
+        warn_of_unknown_members(w, v);
+
+        r = check_locks(w, reterr);
+        if (r < 0)
+                return r;
+
+        v->job.id = w->job;
+        v->job.from_backup = true;
+        v->job.backup_bytes = w->backup->bytes;
+        return judge(w, v, MOMENT_RESTORE, reterr);
+}
+
+/* Clients that work now must work afterwards, or the job ends as failed; but for those that the plan has named. */
+static int take_baseline(Work *w, View *v) {
+        _cleanup_(findings_done) Findings findings = {};
+        int r;
+
+        if (v->cluster.source != LIST_OF_QUORUM || w->backup->locked_out)
+                return 0;
+
+        r = view_gather_survey(w, 0, v);
+        if (r < 0)
+                return r;
+        r = checks_run(v, MOMENT_SHRUNK, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        w->roster.baseline = TAKE_PTR(findings.baseline);
+        return 0;
+}
+
+static int restore_probe_apply(void *world, char **reterr) {
+        _cleanup_(probe_done) Probe p = {};
+        Work *w = world;
+        int r;
+
+        r = proof_open_backup(w, w->request->rescue.snapshot, reterr);
+        if (r < 0)
+                return r;
+        r = find_members(w, &p, reterr);
+        if (r < 0)
+                return r;
+        r = plan_hosts(w, &p, reterr);
+        if (r < 0)
+                return r;
+        r = examine_hosts(w, &p, reterr);
+        if (r < 0)
+                return r;
+        r = restore_prepare(w, &p.view, &p.own, reterr);
+        if (r < 0)
+                return r;
+
+        w->db_size = view_db_size(&p.view);
+        if (p.view.cluster.source != LIST_OF_QUORUM)
+                restore_say(w,
+                            "No quorum is reachable from this host, so the current data cannot be saved as a backup.");
+        restore_say(w, "Each member's current data is kept beside its data directory, and is never deleted.");
+        if (!w->transaction)
+                return 0;
+
+        r = take_baseline(w, &p.view);
+        if (r < 0)
+                return r;
+        r = work_set_voters(w);
+        if (r < 0)
+                return r;
+        return work_save_plan(w, reterr);
+}
+
+static void restore_probe_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->seconds = 3 + (unsigned) (w->backup->bytes >> 26);
+        f->why = "nothing is changed before the backup is verified";
+}
+
+const Step step_restore_probe = {
+        .name = "restore-probe",
+        .title = "Checking every host, and verifying the backup",
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .foresee = restore_probe_foresee,
+        .refuses = true,
+        .apply = restore_probe_apply,
+};

@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The decision, and the steps after it. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/recover/left-out.h"
+#include "engine/recover/lost-host.h"
+#include "engine/steps/verify.h"
+#include "restore.h"
+
+#define RECORDED "decision-recorded" /* a note in the log: every host that takes part has the decision */
+
+/* ---- hosts that fall silent ---- */
+
+/* A silent minority does not keep the cluster down. It stays blocked, and is started when it returns. Returns whether
+ * any host was given up. */
+static bool go_on_without_silent(Work *w) {
+        size_t answering = 0;
+        bool any = false;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                answering += h->reach == REACH_ANSWERS;
+        if (answering <= work_members(w) / 2)
+                return false;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (h->reach == REACH_SILENT && lost_host_leave_out(w, h, NULL, NULL) >= 0)
+                        any = true;
+        return any;
+}
+
+static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = on_hosts(w, wanted, work, &why);
+        if (r < 0 && r != -ESTALE && go_on_without_silent(w))
+                return on_hosts(w, wanted, work, reterr);
+        if (r < 0)
+                return fail(reterr, r, "%s", error_text(why, r));
+
+        return 0;
+}
+
+/* ---- the decision ---- */
+
+static int record_on_host(Work *w, Host *h, char **reterr) {
+        _cleanup_json_ json_t *plan = NULL;
+        int r;
+
+        r = work_portable_plan(w, &plan, reterr);
+        if (r < 0)
+                return r;
+        return lock_for_job(w, h, (LockRequest){ .plan = plan }, reterr);
+}
+
+static int record_decision(Work *w, char **reterr) {
+        int r;
+
+        if (txn_recall(w->transaction, RECORDED))
+                return 0;
+
+        w->roster.decided = true;
+        r = work_save_plan(w, reterr);
+        if (r < 0)
+                return r;
+        r = on_majority(w, NULL, record_on_host, reterr);
+        if (r < 0)
+                return r;
+        return txn_remember(w->transaction, RECORDED, json_true(), reterr);
+}
+
+/* The last chance to cancel. */
+static int restore_decide_check(void *world, char **reterr) {
+        int r;
+
+        r = work_sleep(world, 0);
+        if (r < 0)
+                return r;
+
+        return 1;
+}
+
+static int restore_decide_apply(void *world, char **reterr) {
+        work_no_cancel(world);
+        return record_decision(world, reterr);
+}
+
+/* A call that records the decision may still be on its way, so the job's own host never goes back once it has meant to
+ * decide. A takeover has fenced such calls off, and has read every host's record. */
+static int restore_decide_happened(void *world, char **reterr) {
+        const Work *w = world;
+
+        return !w->taken_over_from || w->roster.decided;
+}
+
+const Step step_restore_decide = {
+        .name = "restore-decide",
+        .title = "Recording on every host that the restored data is final",
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .point_of_no_return = true,
+        .check = restore_decide_check,
+        .apply = restore_decide_apply,
+        .happened = restore_decide_happened,
+};
+
+/* ---- the start ---- */
+
+/* The vendor's script starts the unit that it installs, so a fresh host runs it only now. */
+static int start_member(Work *w, Host *h, char **reterr) {
+        const char *step = step_restore_start.name;
+        int r;
+
+        r = restore_act(w, h, step, "start", reterr);
+        if (r < 0)
+                return r;
+        r = describe_host(w, h, reterr);
+        if (r < 0)
+                return r;
+        if (streq(h->facts.unit.unit_file_state, "disabled"))
+                work_event(w, EVENT_WARNING, LOG_WARNING, h,
+                           "etcd on %s is not started at boot. On that host, run: systemctl enable %s", h->address,
+                           DH_ETCD_UNIT);
+        if (!streq(h->facts.unit.load_state, "not-found"))
+                return 0;
+
+        return host_enable(h->client, w->job, step,
+                           &(EnableRequest){ .stall_timeout = (int64_t) w->config->step_timeout_usec },
+                           w->config->step_timeout_usec, reterr);
+}
+
+int restore_finish_host(Work *w, Host *h, char **reterr) {
+        int r;
+
+        if (!host_is_member(h))
+                return 0;
+
+        w->roster.decided = true;
+        r = record_on_host(w, h, reterr);
+        if (r < 0)
+                return r;
+        return start_member(w, h, reterr);
+}
+
+static int restore_start_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = record_decision(w, reterr);
+        if (r < 0)
+                return r;
+        r = left_out_record(w, reterr);
+        if (r < 0)
+                return r;
+        return on_majority(w, is_member, restore_finish_host, reterr);
+}
+
+const Step step_restore_start = {
+        .name = "restore-start",
+        .title = "Starting every member on the restored data",
+        .asks = CHANGES_MEMBERS,
+        .apply = restore_start_apply,
+};
+
+/* ---- the verification ---- */
+
+/* A boot starts no member whose unit is not enabled, and a host that was given up may be back. */
+static int start_if_stopped(Work *w, Host *h, char **reterr) {
+        int r;
+
+        r = describe_host(w, h, reterr);
+        if (r < 0 || streq(h->facts.unit.active_state, "active"))
+                return r;
+        return restore_finish_host(w, h, reterr);
+}
+
+/* A token of the old cluster gets no answer from the new one, and the root client's password may have changed. */
+static int reopen_etcd(Work *w, char **reterr) {
+        Host *own = work_this_host(w);
+        int r;
+
+        r = describe_host(w, own, reterr);
+        if (r < 0)
+                return r;
+        r = work_seed_trust(w, &own->facts, reterr);
+        if (r < 0)
+                return r;
+        return work_open_etcd(w, reterr);
+}
+
+/* The restored members have new IDs. */
+static int learn_members(Work *w, void *userdata, char **reterr) {
+        const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        EtcdStatus *status = userdata;
+        int r;
+
+        if (!first)
+                return fail(reterr, -EHOSTDOWN, "no member is left in the job");
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_member(h) && h->client_url)
+                        h->member_id = 0;
+        r = work_unpin_members(w);
+        if (r < 0)
+                return r;
+        r = etcd_member_list(w->etcd, first->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const EtcdMember *m = host_is_member(h) ? etcd_members_find_peer(members, h->peer_url) : NULL;
+                char *endpoint = NULL;
+
+                if (!m)
+                        continue;
+                h->member_id = m->id;
+                r = etcd_member_endpoint(m, &endpoint);
+                if (r < 0)
+                        return r;
+                if (endpoint) {
+                        free(h->client_url);
+                        h->client_url = endpoint;
+                }
+        }
+        r = cluster_check_members(w, members, /* with_new= */ false, reterr);
+        if (r < 0)
+                return r;
+        return etcd_status(w->etcd, first->client_url, ETCD_TIMEOUT, status, reterr);
+}
+
+static int remember_summary(Work *w, const EtcdStatus *status, char **reterr) {
+        _cleanup_strv_ char **silent = NULL;
+        _cleanup_free_ char *list = NULL;
+        size_t n = work_members(w);
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_member(h) && host_is_lost(h) && strv_append(&silent, h->address) < 0)
+                        return -ENOMEM;
+        list = strv_join(silent, ", ");
+        if (!list)
+                return -ENOMEM;
+
+        return txn_remember(w->transaction, "summary",
+                            json_sprintf("the backup %s is restored; etcd's cluster ID is now %" PRIx64
+                                         ", with %zu member%s%s%s. Deephaven's processes must be restarted now",
+                                         w->request->rescue.snapshot, status->cluster_id, n, n == 1 ? "" : "s",
+                                         silent ? "; unreachable, and started on their return: " : "", list),
+                            reterr);
+}
+
+static int restore_verify_apply(void *world, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        Work *w = world;
+        int r;
+
+        r = on_majority(w, is_member, start_if_stopped, reterr);
+        if (r < 0)
+                return r;
+        r = reopen_etcd(w, reterr);
+        if (r < 0)
+                return r;
+        r = cluster_persist(w, learn_members, &status, reterr);
+        if (r < 0)
+                return r;
+        r = restore_adopt_cluster(w, &status, reterr);
+        if (r < 0)
+                return r;
+        r = work_save_plan(w, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+        }
+        r = verify_outcome(w, MOMENT_SHRUNK, reterr);
+        if (r < 0)
+                return r;
+
+        left_out_report(w);
+        return remember_summary(w, &status, reterr);
+}
+
+const Step step_restore_verify = {
+        .name = "restore-verify",
+        .title = "Verifying members, data and clients",
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .apply = restore_verify_apply,
+};

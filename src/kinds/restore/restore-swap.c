@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The steps from the lock to the swap. Each host undoes all of them by itself. */
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/hosts.h"
+#include "engine/steps/nodes.h"
+#include "engine/steps/steps.h"
+#include "restore.h"
+
+#define BYTES_PER_SEC (20U << 20) /* for the forecast */
+#define OUTAGE_SECONDS 4U
+
+static bool has_quorum(const Work *w) {
+        return w->roster.etcd_cluster_id != 0;
+}
+
+/* ---- the lock ---- */
+
+static int check_members_again(Work *w, void *userdata, char **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        int r;
+
+        r = cluster_members(w, &members, reterr);
+        if (r < 0)
+                return r;
+        r = cluster_check_members(w, members, /* with_new= */ false, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the members have changed since they were checked");
+        return 0;
+}
+
+static int restore_lock_apply(void *world, char **reterr) {
+        _cleanup_json_ json_t *plan = NULL;
+        Work *w = world;
+        int r;
+
+        r = work_set_coordinator(w, reterr);
+        if (r < 0)
+                return r;
+        r = work_portable_plan(w, &plan, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                h->hold = HOLD_LOCKED;
+                r = lock_for_job(w, h, (LockRequest){ .plan = plan, .instead_of = w->request->rescue.job }, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = has_quorum(w) ? cluster_persist(w, check_members_again, NULL, reterr) : 0;
+        if (r < 0)
+                return r;
+        return on_hosts(w, NULL, snapshot_host, reterr);
+}
+
+const Step step_restore_lock = {
+        .name = "restore-lock",
+        .title = "Locking every host for this job, and saving its configuration",
+        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .undoes = "every host is restored to its first snapshot, and unlocked",
+        .refuses = true,
+        .locks_all = true,
+        .apply = restore_lock_apply,
+};
+
+/* ---- staging ---- */
+
+static int stage_member(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
+
+        return cluster ? restore_stage_host(w, h, cluster, reterr) : -ENOMEM;
+}
+
+static int restore_stage_apply(void *world, char **reterr) {
+        return on_hosts(world, is_member, stage_member, reterr);
+}
+
+static void restore_stage_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->seconds = 2 + (unsigned) (w->backup->bytes / BYTES_PER_SEC);
+        f->why = "the cluster keeps running";
+}
+
+const Step step_restore_stage = {
+        .name = "restore-stage",
+        .title = "Restoring the backup beside each member's current data",
+        .asks = CHANGES_MEMBERS,
+        .undoes = "the restored data is deleted",
+        .foresee = restore_stage_foresee,
+        .apply = restore_stage_apply,
+};
+
+/* ---- the present data ---- */
+
+static int restore_save_check(void *world, char **reterr) {
+        return has_quorum(world) ? 1
+                                 : skip_step(reterr, "no quorum is reachable; the members' data directories are kept");
+}
+
+/* A cluster whose data is broken may give no snapshot, and is the one that needs a restore most. */
+static int restore_save_apply(void *world, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = step_backup.apply(world, &why);
+        if (r == -ECANCELED || r == -ENOMEM || r == -ENOSPC)
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (r < 0)
+                work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "The current data is kept only in the members' data directories, not as a backup: %s",
+                           error_text(why, r));
+        return 0;
+}
+
+static void restore_save_foresee(void *world, StepForecast *f) {
+        step_backup.foresee(world, f);
+        f->skipped = !has_quorum(world);
+        f->why = "restoring that backup undoes this restore; later writes are only in the old data directories, which "
+                 "are kept";
+}
+
+const Step step_restore_save = {
+        .name = "restore-save",
+        .title = "Saving the current data as a backup",
+        .asks = CHANGES_THIS_HOST,
+        .foresee = restore_save_foresee,
+        .check = restore_save_check,
+        .apply = restore_save_apply,
+};
+
+/* ---- blocking ---- */
+
+static int block_member(Work *w, Host *h, char **reterr) {
+        return restore_act(w, h, step_restore_block.name, "block", reterr);
+}
+
+static int restore_block_apply(void *world, char **reterr) {
+        return on_hosts(world, is_member, block_member, reterr);
+}
+
+const Step step_restore_block = {
+        .name = "restore-block",
+        .title = "Blocking the start of every member, also across a reboot",
+        .asks = CHANGES_MEMBERS,
+        .undoes = "the members may be started again",
+        .apply = restore_block_apply,
+};
+
+/* ---- the files ---- */
+
+/* A member that was unpacked from the backup may have a CA that the others have dropped since. */
+static char *trust_of_unpacked(const Work *w) {
+        _cleanup_strv_ char **all = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const char *anchor = json_get_string(json_object_get(h->facts.tls, "peer"), "anchor");
+
+                if (anchor && *anchor && !streq(h->facts.unit.load_state, "loaded") && strv_append(&all, anchor) < 0)
+                        return NULL;
+        }
+        return all ? strv_join(all, "") : NULL;
+}
+
+static int configure_host(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *cluster = work_initial_cluster(w, NULL), *trust = trust_of_unpacked(w);
+        _cleanup_json_ json_t *membership = NULL, *values = NULL;
+        int r;
+
+        values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+        if (!values)
+                return -ENOMEM;
+
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        const ConfigureRequest request = {
+                .values = host_is_member(h) ? values : NULL,
+                .peer_trust = host_is_member(h) ? trust : NULL,
+                .membership = membership,
+                .passwords = restore_passwords(w),
+        };
+        return host_configure(h->client, w->job, step_restore_config.name, &request, CALL_TIMEOUT, reterr);
+}
+
+static int restore_config_apply(void *world, char **reterr) {
+        return on_hosts(world, NULL, configure_host, reterr);
+}
+
+const Step step_restore_config = {
+        .name = "restore-config",
+        .title = "Updating passwords and the list of members on every host",
+        .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
+        .undoes = "every host gets its old files back",
+        .apply = restore_config_apply,
+};
+
+/* ---- the swap ---- */
+
+static int swap_member(Work *w, Host *h, char **reterr) {
+        return restore_act(w, h, step_restore_swap.name, "swap", reterr);
+}
+
+static bool is_follower(const Work *w, const Host *h) {
+        return host_is_member(h) && !h->spared;
+}
+
+static bool is_leader(const Work *w, const Host *h) {
+        return h->spared;
+}
+
+/* A leader that is stopped together with its followers tries for seconds to hand over to one of them. Alone it stops at
+ * once. */
+static int restore_swap_apply(void *world, char **reterr) {
+        Work *w = world;
+        Host *leader;
+        int r;
+
+        if (has_quorum(w) && cluster_leader(w, &leader, NULL) >= 0 && host_is_member(leader))
+                leader->spared = true;
+        etcd_client_disconnect(w->etcd); /* an etcd that is stopped waits for idle connections */
+
+        r = on_hosts(w, is_follower, swap_member, reterr);
+        if (r < 0)
+                return r;
+        return on_hosts(w, is_leader, swap_member, reterr);
+}
+
+static void restore_swap_foresee(void *world, StepForecast *f) {
+        f->outage_seconds = OUTAGE_SECONDS;
+        f->why = "the cluster is unavailable until its members are started again; open watches can add a few seconds";
+}
+
+const Step step_restore_swap = {
+        .name = "restore-swap",
+        .title = "Stopping every member, and swapping its data",
+        .asks = CHANGES_MEMBERS,
+        .undoes = "every member gets its current data back, and is started",
+        .foresee = restore_swap_foresee,
+        .apply = restore_swap_apply,
+};

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A host that was installed anew gets its configuration from the backup's package, by the vendor's scripts, and the
+ * settings that the backup's members had. */
+
+#include "basic/error.h"
+#include "deephaven/tls/package-tls.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "engine/hosts.h"
+#include "engine/steps/nodes.h"
+#include "restore.h"
+
+/* The generator names each server etcd-N, by the number that the packager takes. */
+unsigned restore_package_number(const Backup *b, const char *address) {
+        _cleanup_(package_archive_freep) PackageArchive *package = NULL;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        const PackageEntry *entry;
+        const PackageNode *node;
+        const char *dash;
+
+        if (!b->package || package_archive_read(b->package, b->package_size, &package, NULL) < 0 ||
+            package_tls_read(package, &tls, NULL) < 0)
+                return 0;
+        node = package_tls_find(&tls, address);
+        if (!node)
+                return 0;
+
+        entry = package->entries + node->config;
+        if (config_yaml_parse(entry->data, entry->size, &config, NULL) < 0 || !config->name)
+                return 0;
+        dash = strrchr(config->name, '-');
+        return dash ? (unsigned) strtoul(dash + 1, NULL, 10) : 0;
+}
+
+static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *number = format("%u", restore_package_number(w->backup, h->address)),
+                            *cluster = work_initial_cluster(w, NULL);
+        const char *step = step_restore_unpack.name;
+        _cleanup_json_ json_t *membership = NULL, *values = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        int r;
+
+        values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state", "new");
+        if (!number || !values)
+                return -ENOMEM;
+        r = nodes_membership(w, NODES_REHEARSAL, &membership);
+        if (r < 0)
+                return r;
+
+        /* A unit that is left from before would start an empty cluster on this configuration. */
+        r = restore_act(w, h, step, "block", reterr);
+        if (r < 0)
+                return r;
+
+        r = digest_bytes(w->backup->package, w->backup->package_size, digest);
+        if (r < 0)
+                return r;
+        r = host_deliver(h->client, w->job, w->backup->package, w->backup->package_size, digest, CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        const UnpackRequest request = {
+                .number = number,
+                .values = values,
+                .settings = json_object_get(w->backup->manifest, "settings"),
+                .membership = membership,
+        };
+        return host_unpack(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
+}
+
+static bool has_fresh_host(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (host_is_fresh(w, h))
+                        return true;
+        return false;
+}
+
+static int restore_unpack_check(void *world, char **reterr) {
+        return has_fresh_host(world) ? 1 : skip_step(reterr, "every member has its own configuration");
+}
+
+static int restore_unpack_apply(void *world, char **reterr) {
+        return on_hosts(world, host_is_fresh, unpack_on_fresh_host, reterr);
+}
+
+static int check_unpacked_host(Work *w, Host *h, char **reterr) {
+        int r;
+
+        r = describe_host(w, h, reterr);
+        if (r < 0)
+                return r;
+        if (!streq(h->facts.config.initial_advertise_peer_urls, h->peer_url) ||
+            !streq(h->facts.cluster_id, w->roster.cluster_id))
+                return fail(reterr, -EUCLEAN, "%s: after unpacking, %s does not belong to %s in cluster %s", h->address,
+                            DH_ETCD_CONFIG, h->peer_url, w->roster.cluster_id);
+        return 0;
+}
+
+static int restore_unpack_prove(void *world, char **reterr) {
+        return on_hosts(world, host_is_fresh, check_unpacked_host, reterr);
+}
+
+static void restore_unpack_foresee(void *world, StepForecast *f) {
+        f->skipped = !has_fresh_host(world);
+        f->why = "members that have a configuration keep it, and their certificates";
+}
+
+const Step step_restore_unpack = {
+        .name = "restore-unpack",
+        .title = "Unpacking the backup's configuration on hosts that have none",
+        .changes = CHANGES_MEMBERS,
+        .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
+        .undoes = "the unpacked configuration is removed again",
+        .foresee = restore_unpack_foresee,
+        .check = restore_unpack_check,
+        .apply = restore_unpack_apply,
+        .prove = restore_unpack_prove,
+};

@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# What programs tell each other, and what they store.
+protocol_sources = files(
+  'host-facts.c',
+  'host-requests.c',
+  'job-kind.c',
+  'method-files.c',
+)
+protocol_needs = [basic]
+protocol = declare_dependency(
+  link_with : static_library('protocol', protocol_sources, dependencies : protocol_needs),
+  dependencies : protocol_needs)

@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+bus_args = ['-DHAVE_SD_BUS_MESSAGE_SENSITIVE=@0@'.format(
+  cc.has_function('sd_bus_message_sensitive', dependencies : libsystemd).to_int())]
+
+# systemd's units, the journal and polkit.
+systemd_sources = files(
+  'host-state.c',
+  'journal.c',
+  'polkit.c',
+  'unit-failure.c',
+  'unit-io.c',
+  'unit-properties.c',
+  'unit-run.c',
+  'unit-state.c',
+)
+systemd_needs = [basic]
+systemd = declare_dependency(
+  link_with : static_library('systemd', systemd_sources, c_args : bus_args, dependencies : systemd_needs),
+  dependencies : systemd_needs)

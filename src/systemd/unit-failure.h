@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Why a unit failed, in the host's own words. systemd knows the status only while the unit is loaded, so a transient
+ * unit needs the property AddRef. */
+
+#include "unit-state.h"
+
+#define UNIT_STATUS_SIZE 64U
+
+/* Writes how a service ended: "217/USER", "status 3", "signal 9", "timeout"; "" if it did not fail. */
+const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STATUS_SIZE]);
+
+/* Returns whether systemd failed to set up the service's process, so that its program never ran. */
+bool unit_failed_in_setup(const UnitState *state);
+
+/* Returns "UNIT failed (STATUS): LINE", where LINE is the unit's last line in this host's journal. What a vendor's
+ * program prints may be secret, so of such a unit only systemd's own lines are quoted. Waits up to a second for the
+ * journal. The caller frees the text; NULL on OOM. */
+char *unit_failure_text(const char *unit, const UnitState *state);

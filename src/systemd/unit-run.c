@@ -1,0 +1,214 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "unit-run.h"
+
+#include <systemd/sd-event.h>
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "signal-sender.h"
+#include "unit-failure.h"
+
+#define TIMEOUT_MAX (7 * 24 * 3600 * USEC_PER_SEC)
+
+/* ---- systemd's words ---- */
+
+int unit_job_result_check(const char *result, const char **ret_meaning) {
+        static const struct {
+                const char *result;
+                int error;
+                const char *meaning;
+        } table[] = {
+                { "done", 0, "done" },
+                { "canceled", -ECANCELED, "canceled by another job or by an operator" },
+                { "timeout", -ETIMEDOUT, "the unit timed out" },
+                { "failed", -EIO, "failed" },
+                { "dependency", -EIO, "a unit that it depends on failed" },
+                { "skipped", -ENOEXEC, "the operation does not apply to the unit in its present state" },
+                { "invalid", -ENOEXEC, "the unit does not support this operation" },
+                { "assert", -EPROTO, "an assertion of the unit failed" },
+                { "unsupported", -EOPNOTSUPP, "not supported by this system" },
+                { "collected", -ECANCELED, "the unit was unloaded" },
+                { "once", -ENOEXEC, "the unit may be started only once per boot" },
+                { "frozen", -EDEADLK, "the unit is frozen" },
+                { "concurrency", -EBUSY, "the unit's slice has reached its limit of running units" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                if (streq(table[i].result, result)) {
+                        if (ret_meaning)
+                                *ret_meaning = table[i].meaning;
+                        return table[i].error;
+                }
+
+        if (ret_meaning)
+                *ret_meaning = "a result that this version of dhetcd does not know";
+        return -EPROTO;
+}
+
+static int error_of_call(const sd_bus_error *e, int r) {
+        static const struct {
+                const char *name;
+                int error;
+        } table[] = {
+                { "org.freedesktop.systemd1.UnitExists", -EEXIST },
+                { "org.freedesktop.systemd1.NoSuchUnit", -ENOENT },
+                { "org.freedesktop.systemd1.NoSuchJob", -ENXIO },
+                { "org.freedesktop.systemd1.LoadFailed", -EIO },
+                { "org.freedesktop.systemd1.UnitMasked", -ERFKILL },
+                { SD_BUS_ERROR_NO_REPLY, -ECONNRESET }, /* a timeout has another name */
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                if (sd_bus_error_has_name(e, table[i].name))
+                        return table[i].error;
+        return r;
+}
+
+/* ---- asking ---- */
+
+int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, sd_bus_message **ret,
+              char **reterr) {
+        _cleanup_(sd_bus_error_free) sd_bus_error e = SD_BUS_ERROR_NULL;
+        int r = sd_bus_call(bus, call, timeout > 0 ? timeout : 1, &e, ret); /* 0 would be sd-bus' own */
+
+        return r < 0 ? fail(reterr, error_of_call(&e, r), "%s: %s", unit, e.message ?: strerror(-r)) : 0;
+}
+
+/* The job that is waited for. */
+typedef struct Wait {
+        const char *path;
+        char *result; /* NULL: it has not ended */
+} Wait;
+
+static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
+        const char *path, *unit, *result;
+        Wait *w = userdata;
+        uint32_t id;
+
+        if (!signal_is_authentic(m))
+                return 0;
+
+        if (!w->result && sd_bus_message_read(m, "uoss", &id, &path, &unit, &result) >= 0 && streq(path, w->path))
+                w->result = strdup(result);
+        return 0;
+}
+
+static int wait_for(sd_bus *bus, const Wait *w, uint64_t end) {
+        int r = 0;
+
+        while (r >= 0 && !w->result) {
+                uint64_t now = now_boot();
+
+                if (now >= end)
+                        return -ETIMEDOUT;
+                if (sd_bus_is_open(bus) <= 0)
+                        return -ECONNRESET;
+                r = sd_event_run(sd_bus_get_event(bus), end - now);
+        }
+        return r;
+}
+
+static int explain_job_result(sd_bus *bus, const char *unit, const char *result, uint64_t begun, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *text = NULL;
+        const char *meaning;
+        int r;
+
+        r = unit_job_result_check(result, &meaning);
+        if (r >= 0 || !reterr)
+                return r;
+        if (!streq(result, "failed"))
+                return fail(reterr, r, "%s: the job ended with \"%s\": %s", unit, result, meaning);
+
+        /* Of a unit that is no longer loaded, the journal may still have the reason. */
+        if (unit_read_state(bus, unit, &state, NULL) < 0 || state.started == 0)
+                state.started = begun;
+
+        text = unit_failure_text(unit, &state);
+        return fail(reterr, r, "%s", error_text(text, r));
+}
+
+/* The match is there before the call: a job that has ended before its path is known has its signal in the queue of the
+ * bus. systemd sends signals only where somebody has subscribed; to subscribe again is an error that says just that. */
+int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result, char **reterr) {
+        uint64_t begun = now_boot(), begun_real = now_real();
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+        _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *slot = NULL;
+        _cleanup_free_ char *result = NULL;
+        Wait w = {};
+        int r;
+
+        timeout = timeout < TIMEOUT_MAX ? timeout : TIMEOUT_MAX;
+        r = sd_bus_match_signal(bus, &slot, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "JobRemoved",
+                                on_job_removed, &w);
+        if (r >= 0)
+                r = sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "Subscribe",
+                                             NULL, NULL, NULL);
+        if (r < 0)
+                return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, strerror(-r));
+        r = unit_call(bus, call, unit, timeout, &reply, reterr);
+        if (r >= 0) {
+                r = sd_bus_message_read(reply, "o", &w.path);
+                if (r >= 0)
+                        r = wait_for(bus, &w, begun + timeout);
+                if (r < 0)
+                        (void) fail(reterr, r, "%s: waiting for the result failed: %s", unit, strerror(-r));
+        }
+        result = w.result ?: r == -ETIMEDOUT ? strdup("timeout") : NULL;
+        if (ret_result)
+                *ret_result = TAKE_PTR(result);
+        if (r < 0)
+                return r;
+
+        return explain_job_result(bus, unit, w.result, begun_real, reterr);
+}
+
+void unit_release(sd_bus *bus, const char *unit) {
+        (void) sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL,
+                                        NULL, "s", unit);
+}
+
+/* One of systemd's methods. */
+static int new_call(sd_bus *bus, const char *method, sd_bus_message **ret, const char *types, ...) {
+        va_list ap;
+        int r = sd_bus_message_new_method_call(bus, ret, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method);
+
+        va_start(ap, types);
+        if (r >= 0 && *types)
+                r = sd_bus_message_appendv(*ret, types, ap);
+        va_end(ap);
+        return r;
+}
+
+int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r = new_call(bus, method, &call, "ss", unit, "replace");
+
+        return r < 0 ? r : unit_run(bus, call, unit, timeout, NULL, reterr);
+}
+
+int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r = new_call(bus, "GetJob", &call, "u", id);
+
+        return r < 0 ? r : unit_run(bus, call, unit, timeout, NULL, reterr);
+}
+
+int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r = enable ? new_call(bus, "EnableUnitFiles", &call, "asbb", 1, unit, /* runtime= */ 0, /* force= */ 0)
+                       : new_call(bus, "DisableUnitFiles", &call, "asb", 1, unit, /* runtime= */ 0);
+
+        if (r >= 0)
+                r = unit_call(bus, call, unit, timeout, NULL, reterr);
+        return r < 0 ? r : unit_run_reload(bus, timeout, reterr);
+}
+
+int unit_run_reload(sd_bus *bus, uint64_t timeout, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r = new_call(bus, "Reload", &call, "");
+
+        return r < 0 ? r : unit_call(bus, call, "reload of unit files", timeout, NULL, reterr);
+}

@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "unit-state.h"
+
+#include "basic/digest.h"
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+
+#define QUERY_TIMEOUT (10 * USEC_PER_SEC) /* of each of the two questions */
+
+void unit_state_done(UnitState *s) {
+        free(s->load_state);
+        free(s->active_state);
+        free(s->sub_state);
+        free(s->unit_file_state);
+        free(s->result);
+        free(s->program);
+        free(s->user);
+        free(s->status_text);
+        strv_free(s->environment);
+        *s = (UnitState){};
+}
+
+bool unit_runs(const UnitState *s) {
+        return streq(s->active_state, "active") || streq(s->active_state, "activating") ||
+               streq(s->active_state, "reloading");
+}
+
+bool unit_has_processes(const UnitState *s) {
+        return unit_runs(s) || streq(s->active_state, "deactivating");
+}
+
+/* Reads a variant of a string or of an array; else skips it. */
+static int read_program(sd_bus_message *m, UnitState *s) {
+        int r;
+
+        r = sd_bus_message_enter_container(m, 'v', "a(sasbttttuii)");
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_enter_container(m, 'a', "(sasbttttuii)");
+        if (r < 0)
+                return r;
+
+        while ((r = sd_bus_message_enter_container(m, 'r', "sasbttttuii")) > 0) {
+                const char *path;
+
+                r = sd_bus_message_read(m, "s", &path);
+                if (r < 0)
+                        return r;
+
+                s->program = s->program ?: strdup(path);
+                r = sd_bus_message_skip(m, "asbttttuii");
+                if (r < 0)
+                        return r;
+
+                r = sd_bus_message_exit_container(m);
+                if (r < 0)
+                        return r;
+        }
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_exit_container(m);
+        if (r < 0)
+                return r;
+
+        return sd_bus_message_exit_container(m);
+}
+
+static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
+        const struct {
+                const char *name;
+                char **value;
+        } strings[] = {
+                { "LoadState", &s->load_state }, { "ActiveState", &s->active_state }, { "SubState", &s->sub_state },
+                { "Result", &s->result },        { "StatusText", &s->status_text },   { "User", &s->user },
+        };
+        const char *text;
+        const void *bytes;
+        size_t size;
+        int r;
+
+        for (size_t i = 0; i < ELEMENTSOF(strings); i++)
+                if (streq(strings[i].name, name)) {
+                        r = sd_bus_message_read(m, "v", "s", &text);
+                        if (r < 0)
+                                return r;
+                        free(*strings[i].value);
+                        *strings[i].value = strdup(text);
+                        return *strings[i].value ? 0 : -ENOMEM;
+                }
+        if (streq(name, "ExecMainStatus"))
+                return sd_bus_message_read(m, "v", "i", &s->exec_main_status);
+        if (streq(name, "ExecMainStartTimestamp"))
+                return sd_bus_message_read(m, "v", "t", &s->started_usec);
+        if (streq(name, "ActiveEnterTimestamp"))
+                return sd_bus_message_read(m, "v", "t", &s->ready_usec);
+        if (streq(name, "ExecMainCode"))
+                return sd_bus_message_read(m, "v", "i", &s->exec_main_code);
+        if (streq(name, "InactiveExitTimestamp"))
+                return sd_bus_message_read(m, "v", "t", &s->started);
+        if (streq(name, "ExecStart"))
+                return read_program(m, s);
+        if (streq(name, "Job"))
+                return sd_bus_message_read(m, "v", "(uo)", &s->job, &text);
+        if (streq(name, "Environment")) {
+                r = sd_bus_message_enter_container(m, 'v', "as");
+                if (r >= 0)
+                        r = sd_bus_message_read_strv(m, &s->environment);
+        } else if (streq(name, "InvocationID")) {
+                r = sd_bus_message_enter_container(m, 'v', "ay");
+                if (r >= 0)
+                        r = sd_bus_message_read_array(m, 'y', &bytes, &size);
+                if (r >= 0 && size == 16)
+                        hex_encode(bytes, size, s->invocation_id);
+        } else
+                return sd_bus_message_skip(m, "v");
+        return r < 0 ? r : sd_bus_message_exit_container(m);
+}
+
+static int read_properties(sd_bus_message *m, UnitState *s) {
+        int r;
+
+        r = sd_bus_message_enter_container(m, 'a', "{sv}");
+        if (r < 0)
+                return r;
+
+        while ((r = sd_bus_message_enter_container(m, 'e', "sv")) > 0) {
+                const char *name;
+
+                r = sd_bus_message_read(m, "s", &name);
+                if (r < 0)
+                        return r;
+
+                r = read_property(m, name, s);
+                if (r < 0)
+                        return r;
+
+                r = sd_bus_message_exit_container(m);
+                if (r < 0)
+                        return r;
+        }
+        return r;
+}
+
+static int read_all_properties(sd_bus_message *m, UnitState *s) {
+        int r;
+
+        r = read_properties(m, s);
+        if (r < 0)
+                return r;
+        if (!s->load_state || !s->active_state || !s->sub_state)
+                return -EBADMSG;
+
+        s->result = s->result ?: strdup("");
+        s->status_text = s->status_text ?: strdup("");
+        return s->result && s->status_text ? 0 : -ENOMEM;
+}
+
+int unit_read_changes(sd_bus_message *signal, UnitState *ret) {
+        int r;
+
+        r = sd_bus_message_skip(signal, "s");
+        if (r < 0)
+                return r;
+
+        return read_properties(signal, ret);
+}
+
+static int query_systemd(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
+                         sd_bus_message **ret, sd_bus_error *reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r = sd_bus_message_new_method_call(bus, &call, SYSTEMD_SERVICE, path, interface, method);
+
+        if (r >= 0)
+                r = sd_bus_message_append(call, "s", argument);
+        return r < 0 ? r : sd_bus_call(bus, call, QUERY_TIMEOUT, reterr, ret);
+}
+
+/* Reads all properties (systemd loads the unit from disk if needed), and queries the unit file's state separately,
+ * since the property of that name may be stale. An error from that query means that there is no unit file. */
+int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *properties = NULL, *file = NULL;
+        _cleanup_(sd_bus_error_free) sd_bus_error e = SD_BUS_ERROR_NULL;
+        _cleanup_(unit_state_done) UnitState s = {};
+        _cleanup_free_ char *path = NULL;
+        const char *state = "";
+        int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
+
+        if (r >= 0)
+                r = query_systemd(bus, path, "org.freedesktop.DBus.Properties", "GetAll", "", &properties, &e);
+        if (r >= 0)
+                r = read_all_properties(properties, &s);
+        if (r < 0)
+                return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, e.message ?: strerror(-r));
+        if (query_systemd(bus, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitFileState", unit, &file, NULL) >= 0)
+                (void) (sd_bus_message_read(file, "s", &state) < 0);
+        s.unit_file_state = strdup(state);
+        if (!s.unit_file_state)
+                return -ENOMEM;
+        *ret = s;
+        s = (UnitState){};
+        return 0;
+}
