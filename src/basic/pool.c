@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "pool.h"
+
+#include "string-util.h"
+
+struct Pool {
+        Pool *next;
+        void *item;
+        void (*release)(void *item);
+};
+
+Pool *pool_free(Pool *pool) {
+        while (pool) {
+                Pool *next = pool->next;
+
+                pool->release(pool->item);
+                free(pool);
+                pool = next;
+        }
+        return NULL;
+}
+
+static void *take(Pool **pool, void *item, void (*release)(void *item)) {
+        Pool *entry;
+
+        if (!item)
+                return NULL;
+
+        entry = malloc(sizeof(Pool));
+        if (!entry) {
+                release(item);
+                return NULL;
+        }
+        *entry = (Pool){ *pool, item, release };
+        *pool = entry;
+        return item;
+}
+
+static void release_json(void *json) {
+        json_decref(json);
+}
+
+static void release_strv(void *list) {
+        strv_free(list);
+}
+
+void *pool_take(Pool **pool, void *memory) {
+        return take(pool, memory, free);
+}
+
+json_t *pool_take_json(Pool **pool, json_t *json) {
+        return take(pool, json, release_json);
+}
+
+char **pool_take_strv(Pool **pool, char **list) {
+        return take(pool, list, release_strv);
+}
+
+void *pool_calloc(Pool **pool, size_t n, size_t size) {
+        return pool_take(pool, calloc(n ?: 1, size));
+}
+
+char *pool_strdup(Pool **pool, const char *s) {
+        return pool_take(pool, copy_or_null(s));
+}
+
+char *pool_format(Pool **pool, const char *fmt, ...) {
+        va_list ap;
+        char *text;
+
+        va_start(ap, fmt);
+        text = format_args(fmt, ap);
+        va_end(ap);
+        return pool_take(pool, text);
+}
