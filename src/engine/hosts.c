@@ -173,8 +173,9 @@ static int run_host_work(Work *w, Host *h, void *userdata, char **reterr) {
         return (*work)(w, h, reterr);
 }
 
-int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
-        _cleanup_free_ Thread *threads = run_threads(w, wanted, run_host_work, &work);
+int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery work, void *userdata,
+                  char **reterr) {
+        _cleanup_free_ Thread *threads = run_threads(w, wanted, work, userdata);
         int result = 0;
 
         if (!threads)
@@ -192,4 +193,8 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
                 free(t->why);
         }
         return result;
+}
+
+int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
+        return on_hosts_with(w, wanted, run_host_work, &work, reterr);
 }

@@ -20,6 +20,10 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
 typedef int (*HostQuery)(Work *w, Host *h, void *userdata, char **reterr);
 int query_hosts(Work *w, HostQuery query, void *userdata) _must_check_;
 
+/* As on_hosts(), with an argument that all threads share. */
+int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery work, void *userdata,
+                  char **reterr) _must_check_;
+
 /* Refreshes h->facts. */
 int describe_host(Work *w, Host *h, char **reterr) _must_check_;
 

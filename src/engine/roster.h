@@ -45,7 +45,6 @@ typedef struct Host {
         HostHold hold;
         bool diverged;                /* its member's data differs from that of the majority */
         bool spared;                  /* the job restarts members, but not this one */
-        bool unpacked;                /* unpack_beside() has done all of its work, and refreshed its facts */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */
         char *hostname;               /* as it said when the plan was made; or NULL */
@@ -86,13 +85,9 @@ static inline bool host_is_lost(const Host *h) {
 static inline void host_set_lost(Host *h, bool lost) {
         h->reach = lost ? REACH_LOST : REACH_ANSWERS;
 }
-/* Records whether one of the job's nodes has a vote. It writes only a change: other threads read the role
- * while the members restart. */
+/* Records whether one of the job's nodes has a vote. */
 static inline void host_set_promoted(Host *h, bool promoted) {
-        HostRole role = promoted ? ROLE_JOINED : ROLE_JOINING;
-
-        if (h->role != role)
-                h->role = role;
+        h->role = promoted ? ROLE_JOINED : ROLE_JOINING;
 }
 
 typedef enum HostSet {

@@ -115,8 +115,6 @@ Work *work_free(Work *w) {
         step_list_done(&w->steps);
         request_free((Request *) w->request);
         config_free(w->config);
-        json_decref(w->generating);
-        json_decref(w->unpacking);
         backup_free(w->backup);
         free(w->taken_over_from);
         free(w->job);
@@ -130,12 +128,6 @@ const Step *work_step(const Work *w, const Step *of_plan, unsigned node) {
                 if (step_is(w->steps.steps[i], of_plan) && w->steps.steps[i]->node == node)
                         return w->steps.steps[i];
         return NULL;
-}
-
-void work_begin_next_step(Work *w) {
-        for (size_t i = 1; i < w->steps.n; i++)
-                if (w->steps.steps[i - 1] == w->step && w->steps.steps[i]->begin_early)
-                        w->steps.steps[i]->begin_early(w);
 }
 
 char *work_package_path(const Work *w) {

@@ -12,15 +12,12 @@
 #include "etcd-access.h"
 #include "etcd/etcd-client.h"
 #include "plan.h"
+#include "protocol/deadlines.h"
 #include "report.h"
 #include "request.h"
 #include "roster-file.h"
 #include "roster.h"
 #include "txn/txn.h"
-
-#define CALL_TIMEOUT (30 * USEC_PER_SEC) /* a host's or etcd's answer to a small question; ssh logins may be slow */
-#define ETCD_TIMEOUT (10 * USEC_PER_SEC)
-#define POLL_INTERVAL (100 * USEC_PER_MSEC)
 
 typedef enum Revert {
         REVERT_NONE,
@@ -51,8 +48,6 @@ struct Work {
         /* What the preflight and the backup have found. */
         size_t present;        /* members of the cluster, where all of the nodes vote already; else 0 */
         const char *needless;  /* why no further step has anything to do, static; or NULL */
-        json_t *generating;    /* the membership that Generate was begun with; owned */
-        json_t *unpacking;     /* { "settings", "membership" } for Unpack, with secrets, until "unpack" ends; owned */
         struct Backup *backup; /* the one that is proved or restored; owned */
         uint64_t db_size;      /* bytes of the largest member's database */
         uint64_t copy_rate;    /* how fast they were read, bytes a second; 0: not known yet */
@@ -75,9 +70,6 @@ const Step *work_step(const Work *w, const Step *of_plan, unsigned node);
 static inline bool work_was_begun(const Work *w, const Step *of_plan, unsigned node) {
         return txn_was_begun(w->transaction, work_step(w, of_plan, node));
 }
-
-/* Lets the step after the present one begin its work, if it has a begin_early(). */
-void work_begin_next_step(Work *w);
 
 /* Returns the path of the generated package, which only root may read. Caller frees. */
 char *work_package_path(const Work *w);

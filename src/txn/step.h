@@ -44,10 +44,6 @@ typedef struct Step {
         int (*apply)(void *world, char **reterr); /* NULL: nothing to change */
         int (*prove)(void *world, char **reterr); /* NULL: apply proves itself. Never changes anything */
 
-        /* Begins work that changes nothing, for apply() to wait for. Only a step before it that does not matter to that
-         * work calls it. A failure is left to apply(). May be NULL. */
-        void (*begin_early)(void *world);
-
         /* Only of a point of no return: did it happen? 1 yes, 0 no. Asked when an intent has no "done". */
         int (*happened)(void *world, char **reterr);
 

@@ -161,7 +161,6 @@ static int backup_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        work_begin_next_step(w);
         r = cluster_persist(w, save_data, &s, reterr);
         if (r < 0)
                 return r;

@@ -95,11 +95,6 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) {
                               reterr);
 }
 
-void finish_stand_by(Work *w) {
-        FOREACH_HOST (h, w, HOSTS_PRESENT)
-                host_standby(h->client, w->job, step_finish.name, HOST_METHOD(Configure), CALL_TIMEOUT);
-}
-
 static int apply_to_host(Work *w, Host *h, char **reterr) {
         return finish_host(w, h, /* check= */ false, reterr);
 }

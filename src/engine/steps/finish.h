@@ -9,6 +9,3 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) _must_check_;
 /* Returns the request that finish_host() sends to Configure, for a job that adds or removes. It holds the members'
  * certificates as their facts have them now; no other thread may refresh those meanwhile. Caller frees. */
 int finish_request(Work *w, const Host *h, json_t **ret) _must_check_;
-
-/* Announces the step "finish" to all hosts, some seconds before it. */
-void finish_stand_by(Work *w);

@@ -33,8 +33,7 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
                         h->reach = host_is_unreachable(view_host(v, h->address)->error_code) ? REACH_SILENT
                                                                                              : REACH_ANSWERS;
 
-        return view_gather_survey_and_data(
-                w, job_traits(w->request->kind)->adds ? SURVEY_KNOWN_LOGINS | SURVEY_LAST : 0, v);
+        return view_gather_survey_and_data(w, job_traits(w->request->kind)->adds ? SURVEY_KNOWN_LOGINS : 0, v);
 }
 
 int verify_outcome(Work *w, Moment moment, char **reterr) {

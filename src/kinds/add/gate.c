@@ -45,7 +45,7 @@ static int pass(Work *w, Gate gate, char **reterr) {
 }
 
 int gate_pass(Work *w, char **reterr) {
-        return pass(w, (Gate){ MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES | SURVEY_STAY }, reterr);
+        return pass(w, (Gate){ MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES }, reterr);
 }
 
 int gate_pass_maintained(Work *w, char **reterr) {

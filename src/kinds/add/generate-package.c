@@ -62,46 +62,25 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
         return has_every_config(package, reterr);
 }
 
-/* A second call sends the same request: it waits for the first, or gets its success. A failure is tried once more. */
 static int call_generator(Work *w, char **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
-        _cleanup_json_ json_t *servers = json_from_strv(nodes);
+        _cleanup_json_ json_t *servers = json_from_strv(nodes), *membership = NULL;
         int r;
 
         if (!nodes || !servers)
                 return -ENOMEM;
 
-        r = w->generating ? 0 : nodes_membership(w, NODES_DURING_JOB, &w->generating);
+        r = nodes_membership(w, NODES_DURING_JOB, &membership);
         if (r < 0)
                 return r;
 
         const GenerateRequest request = {
                 .servers = servers,
                 .cluster_id = w->roster.cluster_id,
-                .membership = w->generating,
+                .membership = membership,
         };
         return host_generate(work_this_host(w)->client, w->job, step_generate.name, &request,
                              w->config->step_timeout_usec, reterr);
-}
-
-static void generate_begin_early(void *world) {
-        Work *w = world;
-        HostClient *own = work_this_host(w)->client;
-        char digest[DIGEST_HEX_SIZE];
-
-        /* The script might change the files that the backup is saving. */
-        if (w->config->script_write_paths)
-                return;
-
-        host_standby(own, w->job, step_generate.name, HOST_METHOD(Generate), w->config->step_timeout_usec);
-        if (host_snapshot(own, w->job, step_generate.name, CALL_TIMEOUT, digest, NULL) < 0)
-                return;
-        if (on_hosts(w, is_member, describe_host, NULL) < 0)
-                return;
-
-        host_client_set_ahead(own, true);
-        (void) (call_generator(w, NULL) < 0);
-        host_client_set_ahead(own, false);
 }
 
 /* Warns where clients get a member's certificate in place of the CA that issued it. */
@@ -186,5 +165,4 @@ const Step step_generate = {
         .undoes = "nothing was changed",
         .foresee = generate_foresee,
         .apply = generate_apply,
-        .begin_early = generate_begin_early,
 };

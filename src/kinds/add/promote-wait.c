@@ -4,9 +4,7 @@
 
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "engine/steps/finish.h"
 #include "engine/steps/steps.h"
-#include "start.h"
 
 #define HEALTH_INTERVAL (5 * USEC_PER_SEC) /* etcd's constant of that name */
 #define CONNECT_USEC USEC_PER_SEC          /* from the start of etcd's process until it has connected to its peers */
@@ -37,16 +35,6 @@ static uint64_t time_connected(const HostFacts *facts) {
         return facts->time_usec > since ? (uint64_t) (facts->time_usec - since) : 0;
 }
 
-/* The hosts use the wait to set up the units of the steps that follow it. */
-static void announce_next_steps(Work *w, const Host *node) {
-        FOREACH_HOST (h, w, HOSTS_NEW)
-                if (h->joins == node->joins + 1)
-                        start_stand_by(w, h);
-
-        if (strv_length(w->request->nodes) == node->joins + 1)
-                finish_stand_by(w);
-}
-
 int promote_wait(Work *w, char **reterr) {
         Host *node = work_node(w);
         size_t voters = work_members(w) + node->joins;
@@ -65,7 +53,6 @@ int promote_wait(Work *w, char **reterr) {
         if (connected >= WAIT_USEC)
                 return 0;
 
-        announce_next_steps(w, node);
         work_progress(w, "waiting while %s has no vote: etcd adds the next node only 5 s after this one has connected",
                       node->address);
         return work_sleep(w, WAIT_USEC - connected);

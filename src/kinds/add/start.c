@@ -16,14 +16,6 @@ static uint64_t start_timeout(const Config *config) {
         return config->step_timeout_usec + config->sync_timeout_usec;
 }
 
-void start_stand_by(Work *w, Host *node) {
-        const Step *step = work_step(w, &step_start, node->joins);
-
-        assert(step);
-
-        host_standby(node->client, w->job, step->name, HOST_METHOD(Enable), start_timeout(w->config));
-}
-
 int start_node(Work *w, Host *node, char **reterr) {
         const Config *config = w->config;
 

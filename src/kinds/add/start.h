@@ -8,6 +8,3 @@ int start_node(Work *w, Host *node, char **reterr) _must_check_;
 
 /* Checks once that dh-etcd is active and enabled there. -EHOSTDOWN may pass, -EUCLEAN does not. */
 int start_check_unit(Work *w, Host *node, char **reterr) _must_check_;
-
-/* Announces the node's step "start" to its host, some seconds before it. Safe to call from on_hosts(). */
-void start_stand_by(Work *w, Host *node);

@@ -13,7 +13,6 @@
 #include "engine/hosts.h"
 #include "engine/steps/steps.h"
 #include "inspect/view.h"
-#include "unpack-beside.h"
 #include "unpack-package.h"
 
 void lacking_done(Lacking *l) {
@@ -143,15 +142,6 @@ static bool package_shows_all(const Work *w, const PackageTls *package) {
         return true;
 }
 
-/* The members set up their units while the step's snapshots are taken. */
-static void announce_trust(Work *w) {
-        if (w->step != &step_trust_new_ca) /* "add-early" makes the same check */
-                return;
-
-        FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                host_standby(h->client, w->job, step_trust_new_ca.name, HOST_METHOD(Configure), CALL_TIMEOUT);
-}
-
 /* By the facts of "generate": no member has changed since. */
 static int trust_new_ca_check(void *world, char **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
@@ -168,11 +158,7 @@ static int trust_new_ca_check(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (lacks_any(&lacking)) {
-                announce_trust(world);
-                return 1;
-        }
-        if (lacking.unproven.n > 0)
+        if (lacks_any(&lacking) || lacking.unproven.n > 0)
                 return 1;
 
         return skip_step(reterr, "the members already trust the CA");
@@ -200,17 +186,6 @@ static int trust_on_host(Work *w, Host *h, char **reterr) {
                 return -ENOMEM;
         return host_configure(h->client, w->job, step_trust_new_ca.name,
                               &(ConfigureRequest){ .peer_trust = peers, .client_trust = users }, CALL_TIMEOUT, reterr);
-}
-
-static int prepare_host(Work *w, Host *h, char **reterr) {
-        int r;
-
-        r = unpack_beside_prepare(w, h, reterr);
-        if (r < 0 || !is_member(w, h))
-                return r;
-
-        host_standby(h->client, w->job, step_trust_new_ca.name, HOST_METHOD(ManageUnit), w->config->step_timeout_usec);
-        return trust_on_host(w, h, reterr);
 }
 
 static int unpack_if_needed(Work *w, char **reterr) {
@@ -305,7 +280,6 @@ static int prove_trust(Work *w, char **reterr) {
 static int trust_new_ca_apply(void *world, char **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         Work *w = world;
-        bool unpacked;
         int r;
 
         r = unpack_if_needed(w, reterr);
@@ -318,8 +292,7 @@ static int trust_new_ca_apply(void *world, char **reterr) {
         if (!lacks_any(&lacking))
                 return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
 
-        unpacked = unpack_was_begun(w);
-        r = unpacked ? on_hosts(w, is_member, trust_on_host, reterr) : on_hosts(w, NULL, prepare_host, reterr);
+        r = on_hosts(w, is_member, trust_on_host, reterr);
         if (r < 0)
                 return r;
 
@@ -328,7 +301,7 @@ static int trust_new_ca_apply(void *world, char **reterr) {
                 return r;
 
         work_progress(w, "the CA is new: members are restarted one at a time so that they trust both");
-        return unpacked ? restart_members(w, reterr) : unpack_beside(w, restart_members, reterr);
+        return restart_members(w, reterr);
 }
 
 static void trust_new_ca_foresee(void *world, StepForecast *f) {

@@ -45,7 +45,7 @@ static unsigned place_in_package(Work *w, const Host *node) {
         return place;
 }
 
-static int unpack_on_host(Work *w, Host *h, char **reterr) {
+static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, char **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
         _cleanup_json_ json_t *values = NULL;
 
@@ -57,24 +57,18 @@ static int unpack_on_host(Work *w, Host *h, char **reterr) {
         const UnpackRequest request = {
                 .number = number,
                 .values = values,
-                .settings = json_object_get(w->unpacking, "settings"),
+                .settings = shared->settings,
                 .rehearsal = job_traits(w->request->kind)->rehearses,
-                .membership = json_object_get(w->unpacking, "membership"),
+                .membership = shared->membership,
         };
         return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
-}
-
-int unpack_prepare_data(Work *w, Host *h, char **reterr) {
-        return host_prepare_data_directory(h->client, w->job, step_unpack.name,
-                                           &(PrepareDataDirectoryRequest){ .move_aside = w->request->move_data_aside },
-                                           CALL_TIMEOUT, reterr);
 }
 
 static int check_new(Work *w, Host *h, char **reterr) {
         const HostFacts *facts = &h->facts;
         int r;
 
-        r = h->unpacked ? 0 : describe_host(w, h, reterr);
+        r = describe_host(w, h, reterr);
         if (r < 0)
                 return r;
         if (!facts->has_config)
@@ -93,36 +87,35 @@ static int check_new(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-int unpack_use_package(Work *w, Host *h, char **reterr) {
-        if (h->joins == 0)
-                return finish_host(w, h, /* check= */ true, reterr);
-        return unpack_on_host(w, h, reterr);
-}
-
-static int prepare_host(Work *w, Host *h, char **reterr) {
+static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
         int r;
-
-        if (h->unpacked)
-                return 0;
 
         r = deliver_package(w, h, reterr);
         if (r < 0)
                 return r;
 
-        r = unpack_use_package(w, h, reterr);
-        if (r < 0 || h->joins == 0)
+        if (h->joins == 0)
+                return finish_host(w, h, /* check= */ true, reterr);
+
+        r = unpack_on_host(w, h, shared, reterr);
+        if (r < 0)
                 return r;
 
-        return unpack_prepare_data(w, h, reterr);
+        return host_prepare_data_directory(h->client, w->job, step_unpack.name,
+                                           &(PrepareDataDirectoryRequest){ .move_aside = w->request->move_data_aside },
+                                           CALL_TIMEOUT, reterr);
 }
 
-int unpack_gather_arguments(Work *w, char **reterr) {
+/* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
+static int unpack_apply(void *world, char **reterr) {
         _cleanup_json_ json_t *settings = NULL, *membership = NULL;
+        Work *w = world;
         const Host *source = settings_source(w);
         int r;
 
-        if (w->unpacking)
+        if (txn_recall(w->transaction, UNPACKED_EARLY))
                 return 0;
+
         if (!source)
                 return fail(reterr, -EUCLEAN, "no member's %s can be read; see: dhetcd doctor", DH_ETCD_CONFIG);
 
@@ -134,38 +127,18 @@ int unpack_gather_arguments(Work *w, char **reterr) {
         if (r < 0)
                 return r;
 
-        w->unpacking = json_pack("{sO sO}", "settings", settings, "membership", membership);
-        return w->unpacking ? 0 : -ENOMEM;
-}
-
-/* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
-static int unpack_apply(void *world, char **reterr) {
-        Work *w = world;
-        int r;
-
-        if (txn_recall(w->transaction, UNPACKED_EARLY))
-                return 0;
-
-        r = unpack_gather_arguments(w, reterr);
-        if (r < 0)
-                return r;
-
-        r = on_hosts(w, NULL, prepare_host, reterr);
-        json_decref(TAKE_PTR(w->unpacking));
+        r = on_hosts_with(w, NULL, prepare_host, &(UnpackRequest){ .settings = settings, .membership = membership },
+                          reterr);
         if (r < 0)
                 return r;
 
         return on_hosts(w, is_new, check_new, reterr);
 }
 
-bool unpack_was_begun(const Work *w) {
-        return work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY);
-}
-
 int unpack_early(Work *w, char **reterr) {
         int r;
 
-        if (unpack_was_begun(w))
+        if (work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY))
                 return 0;
 
         r = unpack_apply(w, reterr);
