@@ -10,6 +10,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
+#include "kinds/kinds.h"
 #include "node-names.h"
 #include "pager.h"
 #include "protocol/job-kind.h"
@@ -60,13 +61,13 @@ static const Verb own_verbs[] = {
 };
 
 /* Those above, then one for each kind of job that has a synopsis. The last has no name. */
-static Verb verbs[ELEMENTSOF(own_verbs) + _JOB_KIND_MAX + 1];
+static Verb verbs[ELEMENTSOF(own_verbs) + JOB_KINDS_COUNT + 1];
 
 static void collect_verbs(void) {
         Verb *next = mempcpy(verbs, own_verbs, sizeof(own_verbs));
 
-        for (JobKind kind = 0; kind < _JOB_KIND_MAX; kind++) {
-                const JobTraits *t = job_traits(kind);
+        FOREACH_JOB_KIND (kind) {
+                const JobKind *t = kind;
                 int addresses = (t->nodes_max > 0) + (job_find_option(kind, "old") != NULL);
 
                 if (t->synopsis)

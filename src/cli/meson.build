@@ -38,5 +38,5 @@ cli_sources = files(
   'verbs/verb-trust.c',
 )
 executable('dhetcd', cli_sources,
-  dependencies : [remote, disk],
+  dependencies : [traits, remote, disk],
   install : true)

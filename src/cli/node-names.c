@@ -6,6 +6,7 @@
 #include "basic/node-name.h"
 #include "cli.h"
 #include "command-line.h"
+#include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 
 #define BUSY_TRIES 60U /* dhetcdd runs only a few checks at a time, and systemd may start many of our units at once */
@@ -115,7 +116,7 @@ static int resolve_nodes(char **nodes, bool removes) {
 }
 
 int resolve_node_arguments(char **argv) {
-        JobKind kind;
+        const JobKind *kind;
 
         if (args.without)
                 return resolve((char **) &args.without, /* member= */ true);
@@ -126,14 +127,14 @@ int resolve_node_arguments(char **argv) {
         }
         if (has_word("schedule unschedule trust", argv[0]))
                 return resolve_nodes(argv + 1, /* removes= */ false);
-        if (has_word("plan check", argv[0]) && job_kind_from_string(argv[1]) < 0)
+        if (has_word("plan check", argv[0]) && !job_kind_from_string(argv[1]))
                 return resolve_nodes(argv + 1, /* removes= */ false);
         if (has_word("plan check", argv[0]))
                 argv++;
 
         kind = job_kind_from_string(argv[0]);
-        if (kind < 0 || job_traits(kind)->nodes_max == 0)
+        if (!kind || kind->nodes_max == 0)
                 return EXIT_DONE;
 
-        return resolve_nodes(argv + 1, job_traits(kind)->removes);
+        return resolve_nodes(argv + 1, kind->removes);
 }

@@ -10,6 +10,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
+#include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 #include "remote/known-hosts.h"
 
@@ -114,10 +115,12 @@ void offer_nodes(const Typed *typed) {
 }
 
 void offer_for_plan(const Typed *typed) {
-        for (JobKind kind = 0; kind < _JOB_KIND_MAX && !*typed->arguments; kind++)
-                if (kind != JOB_ADD && job_traits(kind)->previews)
-                        offer_words(typed, job_traits(kind)->name);
-        if (job_traits(job_kind_from_string(*typed->arguments))->nodes_max > 0)
+        const JobKind *named = job_kind_from_string(*typed->arguments);
+
+        FOREACH_JOB_KIND (kind)
+                if (!*typed->arguments && !streq(kind->name, "add") && kind->previews)
+                        offer_words(typed, kind->name);
+        if (!named || named->nodes_max > 0)
                 offer_nodes(typed);
 }
 

@@ -28,7 +28,7 @@ int rehearse_now(char **nodes) {
         args.quiet = args.quiet || args.json != JSON_OFF;
         args.json = JSON_OFF;
         (void) sigprocmask(SIG_SETMASK, NULL, &signals);
-        k = start_job(bus, job_traits(JOB_REHEARSE)->name, nodes);
+        k = start_job(bus, "rehearse", nodes);
         (void) sigprocmask(SIG_SETMASK, &signals, NULL);
         args = of_schedule;
 
@@ -54,7 +54,7 @@ json_t *last_rehearsal(char *const *nodes) {
                 return NULL;
 
         json_array_foreach (jobs, i, job)
-                if (job_kind_from_string(json_get_string(job, "kind")) == JOB_REHEARSE && has_all(job, nodes) &&
+                if (streq(json_get_string(job, "kind"), "rehearse") && has_all(job, nodes) &&
                     json_get_integer(job, "ended_usec", 0) > json_get_integer(newest, "ended_usec", 0))
                         newest = job;
         if (!newest)

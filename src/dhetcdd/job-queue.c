@@ -141,10 +141,10 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
 
                 if (job_state_is_open(j->state) || j->state == JOB_STUCK || j->kept)
                         continue;
-                if (j->kind == JOB_BACKUP && j->state == JOB_SUCCEEDED) {
+                if (streq(j->kind->name, "backup") && j->state == JOB_SUCCEEDED) {
                         if (++backups > keep->keep_backups)
                                 return j;
-                } else if (j->kind == JOB_VERIFY_BACKUP) {
+                } else if (streq(j->kind->name, "verify-backup")) {
                         if (++proofs > keep->keep_jobs)
                                 return j;
                 } else if (++newer[j->state] > keep->keep_jobs ||

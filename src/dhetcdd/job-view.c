@@ -23,11 +23,11 @@ static json_t *read_job_plan(const char *dir) {
 /* A job that adds nodes has their member IDs in its plan, too. */
 static bool was_member(const Job *j, const json_t *host) {
         return json_get_integer(host, "member_id", 0) != 0 &&
-               !(job_traits(j->kind)->adds && strv_contains(j->nodes, json_get_string(host, "address")));
+               !(j->kind->adds && strv_contains(j->nodes, json_get_string(host, "address")));
 }
 
 static json_t *membership_of(const Job *j, const json_t *host, const json_t *members) {
-        if (job_traits(j->kind)->rehearses)
+        if (j->kind->rehearses)
                 return json_boolean(was_member(j, host));
         if (j->state == JOB_SUCCEEDED && members)
                 return json_boolean(json_has_string(members, json_get_string(host, "address")));

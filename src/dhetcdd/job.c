@@ -12,6 +12,7 @@
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "kinds/kinds.h"
 
 static const char *const state_names[_JOB_STATE_MAX] = {
         [JOB_QUEUED] = "queued",     [JOB_RUNNING] = "running",         [JOB_SUCCEEDED] = "succeeded",
@@ -55,7 +56,7 @@ int job_random_id(char ret[static JOB_ID_DIGITS + 1]) {
         return 0;
 }
 
-int job_new(char *const *nodes, json_t *options, uint32_t uid, Job **ret) {
+int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t uid, Job **ret) {
         _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
         int r;
 
@@ -65,6 +66,7 @@ int job_new(char *const *nodes, json_t *options, uint32_t uid, Job **ret) {
         if (r < 0)
                 return r;
 
+        j->kind = kind;
         j->nodes = strv_copy(nodes);
         j->options = json_copy(options);
         j->uid = uid;
@@ -89,12 +91,12 @@ int job_set_text(Job *j, const char *text) {
 
 json_t *job_to_json(const Job *j) {
         return json_pack("{s:s, s:s, s:o, s:O, s:I, s:s*, s:I, s:I, s:s, s:s, s:b, s:s*, s:b, s:s*, s:s*, s:b, s:s*}",
-                         "job", j->id, "kind", job_traits(j->kind)->name, "nodes", json_from_strv(j->nodes), "options",
-                         j->options, "uid", (json_int_t) j->uid, "user", j->user, "queued_usec",
-                         (json_int_t) j->queued_usec, "ended_usec", (json_int_t) j->ended_usec, "state",
-                         job_state_to_string(j->state), "text", j->text ?: "", "cancel", (int) j->cancel,
-                         "taken_over_from", j->taken_over_from, "revert", (int) j->revert, "why_revert", j->why_revert,
-                         "stuck_text", j->stuck_text, "recover", (int) j->recover, "without", j->without);
+                         "job", j->id, "kind", j->kind->name, "nodes", json_from_strv(j->nodes), "options", j->options,
+                         "uid", (json_int_t) j->uid, "user", j->user, "queued_usec", (json_int_t) j->queued_usec,
+                         "ended_usec", (json_int_t) j->ended_usec, "state", job_state_to_string(j->state), "text",
+                         j->text ?: "", "cancel", (int) j->cancel, "taken_over_from", j->taken_over_from, "revert",
+                         (int) j->revert, "why_revert", j->why_revert, "stuck_text", j->stuck_text, "recover",
+                         (int) j->recover, "without", j->without);
 }
 
 int job_nodes_from_json(const json_t *array, char ***ret) {
@@ -130,7 +132,7 @@ int job_from_json(const json_t *v, Job **ret, char **reterr) {
                 return -ENOMEM;
         j->state = job_state_from_string(json_string_value(json_object_get(v, "state")));
         j->kind = job_kind_from_string(json_string_value(json_object_get(v, "kind")));
-        if (j->kind < 0)
+        if (!j->kind)
                 return fail(reterr, -EBADMSG, "its kind is unknown to this version of dhetcd");
         if (!job_id_is_valid(id) || !json_is_object(options) || j->state < 0)
                 return fail(reterr, -EBADMSG, "it lacks a job ID, a state or options");

@@ -30,7 +30,7 @@ typedef enum JobState {
 
 typedef struct Job {
         char id[JOB_ID_DIGITS + 1];
-        JobKind kind;
+        const JobKind *kind;
         char **nodes;
         json_t *options;
         uint32_t uid;
@@ -64,7 +64,7 @@ static inline bool job_state_is_open(JobState s) {
 int job_random_id(char ret[static JOB_ID_DIGITS + 1]);
 
 /* A new queued job with an id of its own. `nodes` and `options` are copied (the options shallowly). */
-int job_new(char *const *nodes, json_t *options, uint32_t uid, Job **ret) _must_check_;
+int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t uid, Job **ret) _must_check_;
 Job *job_free(Job *j);
 DEFINE_CLEANUP(Job *, job_free)
 

@@ -32,6 +32,6 @@ dhetcdd_sources = files(
 )
 executable('dhetcdd', dhetcdd_sources,
   c_args : bus_args + path_args,
-  dependencies : [remote, disk, txn],
+  dependencies : [traits, remote, disk, txn],
   install : true,
   install_dir : libexec)

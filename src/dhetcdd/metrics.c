@@ -44,7 +44,7 @@ static void put_last_backup(FILE *f, const JobQueue *q) {
         for (size_t i = 0; i < q->n; i++) {
                 const Job *j = q->jobs[i];
 
-                if (j->kind == JOB_BACKUP && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
+                if (streq(j->kind->name, "backup") && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
                         newest = j->ended_usec;
         }
         write_metric_header(f, "dhetcd_last_backup_timestamp_seconds",
@@ -69,7 +69,7 @@ static void put_good_backups(FILE *f, const char *jobs_dir) {
 
 static void put_result(FILE *f, const Job *j) {
         write_metric_header(f, "dhetcd_last_job_info", "The job that ended last.");
-        fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, job_traits(j->kind)->name,
+        fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, j->kind->name,
                 job_state_to_string(j->state));
         write_metric_header(f, "dhetcd_last_job_success", "Whether the last job succeeded.");
         fprintf(f, "dhetcd_last_job_success %d\n", j->state == JOB_SUCCEEDED);

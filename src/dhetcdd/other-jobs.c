@@ -18,7 +18,7 @@ static char *name_of_host(const char *address, const json_t *plan) {
 
 /* A rehearsal that has succeeded is "rolled-back" on the other hosts. */
 static json_t *text_of_job(const char *id, const char *host, const json_t *plan) {
-        if (streq(json_get_string(json_object_get(plan, "job"), "kind"), job_traits(JOB_REHEARSE)->name))
+        if (streq(json_get_string(json_object_get(plan, "job"), "kind"), "rehearse"))
                 return json_sprintf(
                         "a rehearsal of %s, which always restores this host; on that host, see: dhetcd show %s", host,
                         id);

@@ -3,6 +3,7 @@
 #include "forecast.h"
 
 #include "engine/cluster/cluster.h"
+#include "kinds/plans.h"
 
 #define OUTAGE_SECONDS 2U /* of a restart, in which the member answers nobody */
 
@@ -31,7 +32,7 @@ static json_t *restarted_hosts(Work *w, const Step *s, const StepForecast *f) {
 bool forecast_removes_dead_early(const Work *w) {
         size_t alive = work_members(w);
 
-        if (w->request->kind != JOB_REPLACE || host_is_member(work_old_member(w)))
+        if (w->request->kind != &kind_replace || host_is_member(work_old_member(w)))
                 return false;
         return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
 }
@@ -75,7 +76,7 @@ unsigned forecast_seconds(Work *w, const Step *step) {
 
 /* After the point of no return only "dhetcd rollback" undoes a step, and that takes back additions alone. */
 static const char *rollback_of(const Work *w, size_t i) {
-        bool revertible = job_adds_members(w->request->kind) && !job_traits(w->request->kind)->removes;
+        bool revertible = job_adds_members(w->request->kind) && !w->request->kind->removes;
 
         for (size_t k = 0; k < i && !revertible; k++)
                 if (w->steps.steps[k]->point_of_no_return)

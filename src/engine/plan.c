@@ -7,14 +7,6 @@
 
 #include "basic/string-util.h"
 
-const Plan *plan_of(JobKind kind) {
-#define X(NAME, name) [JOB_##NAME] = &plan_##name,
-        static const Plan *const plans[_JOB_KIND_MAX] = { JOB_KINDS(X) };
-#undef X
-
-        return plans[kind];
-}
-
 void step_list_done(StepList *l) {
         for (size_t i = 0; i < l->n; i++)
                 if (l->steps[i]->node > 0) {

@@ -23,12 +23,6 @@ typedef struct Plan {
         bool decides_without_etcd; /* its recovery needs no root client */
 } Plan;
 
-#define X(NAME, name) extern const Plan plan_##name;
-JOB_KINDS(X)
-#undef X
-
-const Plan *plan_of(JobKind kind);
-
 typedef struct StepList {
         const Step **steps; /* those with a node are owned */
         size_t n;

@@ -7,6 +7,7 @@
 #include "forecast.h"
 #include "inspect/checks/check.h"
 #include "inspect/gather.h"
+#include "kinds/plans.h"
 #include "resolve.h"
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
@@ -77,7 +78,7 @@ static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
         _cleanup_json_ json_t *cluster = NULL, *forecast = NULL;
         int r = w->steps.steps[0]->apply(w, reterr);
 
-        if (w->request->kind == JOB_RESTORE) /* it needs no cluster */
+        if (w->request->kind == &kind_restore) /* it needs no cluster */
                 (void) (cluster_status(w, &cluster, NULL) < 0);
         else
                 RET_GATHER(r, cluster_status(w, &cluster, r < 0 ? NULL : reterr));
@@ -85,7 +86,7 @@ static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
                 return -ENOMEM;
         if (r < 0)
                 return r;
-        if (job_traits(w->request->kind)->nodes_max > 0) { /* the hazards are those of a change of members */
+        if (w->request->kind->nodes_max > 0) { /* the hazards are those of a change of members */
                 warn_of_version(w, cluster);
                 warn_of_locks(w);
         }

@@ -37,10 +37,10 @@ static int parse_nodes(Request *request, const json_t *nodes, const char *source
 static int parse_old_member(Request *request, const json_t *options) {
         const char *old = NULL;
 
-        if (!job_traits(request->kind)->removes)
+        if (!request->kind->removes)
                 return 0;
 
-        if (job_traits(request->kind)->adds)
+        if (request->kind->adds)
                 old = json_get_string(options, "old");
         else if (request->nodes)
                 old = request->nodes[0];
@@ -84,12 +84,12 @@ static int parse_options(Request *request, const json_t *options, const Config *
         return parse_old_member(request, options);
 }
 
-int request_parse(JobKind kind, const json_t *object, const char *source, const Config *config, Request **ret,
+int request_parse(const JobKind *kind, const json_t *object, const char *source, const Config *config, Request **ret,
                   char **reterr) {
         _cleanup_(request_freep) Request *request = calloc(1, sizeof(Request));
         int r;
 
-        assert(kind >= 0);
+        assert(kind);
         assert(config);
 
         if (!request)
@@ -122,7 +122,7 @@ Request *request_free(Request *request) {
 }
 
 unsigned request_position_of(const Request *request, const char *address) {
-        if (!job_traits(request->kind)->adds)
+        if (!request->kind->adds)
                 return 0;
 
         for (unsigned i = 0; request->nodes && request->nodes[i]; i++)

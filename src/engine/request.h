@@ -11,7 +11,7 @@
 #include "protocol/job-kind.h"
 
 typedef struct Request {
-        JobKind kind;
+        const JobKind *kind;
         char **nodes; /* in the order in which they are added */
         char *old;    /* the address of the member that the job takes out; NULL: none */
         bool wait, restart_always, move_data_aside, require_odd, force;
@@ -32,7 +32,7 @@ typedef struct Request {
 } Request;
 
 /* Reads "nodes" and "options" of a job's record or a probe's request. `source` names that object in errors. */
-int request_parse(JobKind kind, const json_t *object, const char *source, const Config *config, Request **ret,
+int request_parse(const JobKind *kind, const json_t *object, const char *source, const Config *config, Request **ret,
                   char **reterr) _must_check_;
 Request *request_free(Request *request);
 DEFINE_CLEANUP(Request *, request_free)

@@ -191,7 +191,7 @@ size_t work_members(const Work *w) {
 }
 
 size_t work_members_after(const Work *w) {
-        size_t n = job_traits(w->request->kind)->adds ? strv_length(w->request->nodes) : 0;
+        size_t n = w->request->kind->adds ? strv_length(w->request->nodes) : 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 n += h->role == ROLE_MEMBER;

@@ -9,6 +9,7 @@
 #include "engine/steps/verify.h"
 #include "hosts.h"
 #include "kinds/install/left-to-do.h"
+#include "kinds/plans.h"
 #include "kinds/rehearse/problems.h"
 #include "kinds/remove/remove.h"
 #include "systemd/host-state.h"

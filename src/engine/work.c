@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/json-file.h"
 #include "disk/backup/backup-file.h"
+#include "kinds/plans.h"
 #include "systemd/host-state.h"
 
 int job_record_read(const char *path, json_t **ret, char **reterr) {
@@ -27,7 +28,7 @@ static int load_config(Work *w, char **reterr) {
         return 0;
 }
 
-static int load_request(Work *w, JobKind kind, const json_t *object, const char *source, char **reterr) {
+static int load_request(Work *w, const JobKind *kind, const json_t *object, const char *source, char **reterr) {
         Request *request;
         int r;
 
@@ -47,7 +48,7 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
         _cleanup_json_ json_t *record = NULL;
         _cleanup_free_ char *path = NULL;
-        JobKind kind;
+        const JobKind *kind;
         int r;
 
         if (!w)
@@ -67,7 +68,7 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
                 return r;
 
         kind = job_kind_from_string(json_get_string(record, "kind"));
-        if (kind < 0)
+        if (!kind)
                 return fail(reterr, -EBADMSG, "%s: the job's kind is unknown to this version of dhetcd", path);
 
         r = load_request(w, kind, record, path, reterr);
@@ -81,12 +82,12 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
 int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
         const char *name = json_get_string(request, "kind");
-        JobKind kind = name ? job_kind_from_string(name) : JOB_ADD;
+        const JobKind *kind = name ? job_kind_from_string(name) : &kind_add;
         int r;
 
         if (!w)
                 return -ENOMEM;
-        if (kind < 0)
+        if (!kind)
                 return fail(reterr, -EINVAL, "unknown kind of job");
 
         w->cancel_fd = w->installer_cancel_fd = cancel_fd;

@@ -361,7 +361,8 @@ static int query_members(Work *w, View *v) {
         FOREACH_VIEW_MEMBER (m, v) {
                 const Host *planned = work_find_member(w, m->id);
 
-                if (planned && host_is_lost(planned) && (host_leaves(planned) || w->request->kind == JOB_BACKUP))
+                if (planned && host_is_lost(planned) &&
+                    (host_leaves(planned) || streq(w->request->kind->name, "backup")))
                         continue; /* the job goes on without it */
 
                 r = view_query_member(w, v, m);

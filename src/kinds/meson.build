@@ -1,76 +1,36 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# The kinds of job, a folder each.
-kinds_sources = files(
-  'add/add-learner.c',
-  'add/gate.c',
-  'add/generate-package.c',
-  'add/learner.c',
-  'add/plan.c',
-  'add/preflight-roster.c',
-  'add/preflight-wait.c',
-  'add/preflight.c',
-  'add/promote-wait.c',
-  'add/promote.c',
-  'add/shared-settings.c',
-  'add/start.c',
-  'add/sync.c',
-  'add/trust-new-ca.c',
-  'add/unpack-beside.c',
-  'add/unpack-package.c',
-  'backup/plan.c',
-  'defrag/compact.c',
-  'defrag/defrag-members.c',
-  'defrag/defrag-probe.c',
-  'defrag/disarm.c',
-  'defrag/plan.c',
-  'install/cnf-status.c',
-  'install/install-steps.c',
-  'install/left-to-do.c',
-  'install/plan.c',
-  'install/run-installer.c',
-  'rehearse/estimate.c',
-  'rehearse/plan.c',
-  'rehearse/problems.c',
-  'rehearse/scratch.c',
-  'remove/plan.c',
-  'remove/remove-member.c',
-  'remove/remove-probe.c',
-  'renew/first-phase.c',
-  'renew/outside-clients.c',
-  'renew/plan.c',
-  'renew/renew-finish.c',
-  'renew/renew-prepare.c',
-  'renew/renew-probe.c',
-  'renew/renew-swap.c',
-  'renew/renew-trust.c',
-  'repair/plan.c',
-  'repair/repair-config.c',
-  'repair/repair-learner.c',
-  'repair/repair-lock.c',
-  'repair/repair-owner.c',
-  'repair/repair-probe.c',
-  'repair/repair-verify.c',
-  'replace/plan.c',
-  'rescue/plan.c',
-  'rescue/rescue-alone.c',
-  'rescue/rescue-config.c',
-  'rescue/rescue-data.c',
-  'rescue/rescue-lock.c',
-  'rescue/rescue-probe.c',
-  'rescue/rescue-release.c',
-  'rescue/rescue-report.c',
-  'rescue/rescue-start.c',
-  'rescue/rescue-stop.c',
-  'rescue/rescue-verify.c',
-  'restore/plan.c',
-  'restore/restore-data.c',
-  'restore/restore-probe.c',
-  'restore/restore-start.c',
-  'restore/restore-swap.c',
-  'restore/restore-unpack.c',
-  'verify-backup/plan.c',
-)
-kinds_needs = [engine]
+# The kinds of job, in the order of "dhetcd --help". The folder NAME defines kind_NAME in traits.c, and plan_NAME.
+kind_names = [
+  'add',
+  'rescue',
+  'repair',
+  'install',
+  'grow',
+  'remove',
+  'replace',
+  'rehearse',
+  'defrag',
+  'renew',
+  'restore',
+  'verify-backup',
+  'backup',
+]
+
+kind_traits = []
+kind_sources = []
+kind_list = []
+foreach name : kind_names
+  subdir(name)
+  kind_list += 'X(@0@)'.format(name.underscorify())
+endforeach
+configure_file(output : 'kind-list.h',
+  configuration : {'KIND_LIST' : ' '.join(kind_list), 'JOB_KINDS_COUNT' : kind_names.length()})
+
+traits = declare_dependency(
+  link_with : static_library('traits', 'kinds.c', kind_traits, dependencies : protocol),
+  dependencies : protocol)
+
+kinds_needs = [traits, engine]
 kinds = declare_dependency(
-  link_with : static_library('kinds', kinds_sources, c_args : path_args, dependencies : kinds_needs),
+  link_with : static_library('kinds', 'plans.c', kind_sources, c_args : path_args, dependencies : kinds_needs),
   dependencies : kinds_needs)

@@ -24,6 +24,7 @@
 #include "engine/window.h"
 #include "engine/work.h"
 #include "inspect/checks/check.h"
+#include "kinds/plans.h"
 #include "prove.h"
 #include "systemd/host-state.h"
 #include "terminal.h"
@@ -201,14 +202,14 @@ static int list_checks(void) {
 }
 
 #if DHETCD_FAILPOINTS
-static int list_failpoints_of(JobKind kind, FILE *out) {
+static int list_failpoints_of(const JobKind *kind, FILE *out) {
         _cleanup_(step_list_done) StepList one = {}, two = {};
         int r = plan_expand(plan_of(kind), 1, &one);
 
         if (r < 0)
                 return r;
         txn_failpoints(one.steps, one.n, out);
-        if (kind != JOB_ADD)
+        if (kind != &kind_add)
                 return 0;
         txn_revert_failpoints(out);
         revert_failpoints(out);
@@ -221,7 +222,7 @@ static int list_failpoints_of(JobKind kind, FILE *out) {
 
 /* KIND:POINT, or KIND:WAY:POINT where a job comes to a point in two ways. */
 static int list_failpoints(void) {
-        for (JobKind kind = 0; kind < _JOB_KIND_MAX; kind++) {
+        FOREACH_JOB_KIND (kind) {
                 _cleanup_free_ char *text = NULL;
                 char *rest = NULL;
                 size_t size;
@@ -232,7 +233,7 @@ static int list_failpoints(void) {
                 if (list_failpoints_of(kind, f) < 0 || fclose(f) < 0)
                         return EXIT_FAILURE;
                 for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
-                        printf("%s:%s\n", job_traits(kind)->name, line);
+                        printf("%s:%s\n", kind->name, line);
         }
         return EXIT_SUCCESS;
 }

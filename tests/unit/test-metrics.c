@@ -7,6 +7,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "dhetcdd/metrics.h"
+#include "kinds/kinds.h"
 
 static char dir[] = "/tmp/dhetcd-test-metrics-XXXXXX";
 
@@ -14,7 +15,7 @@ static Job *add(JobQueue *q, char *const *nodes, JobState state, uint64_t queued
         _cleanup_json_ json_t *options = json_object();
         Job *j = NULL;
 
-        assert_int_equal(job_new(nodes, options, 0, &j), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), nodes, options, 0, &j), 0);
         j->state = state;
         j->queued_usec = queued * USEC_PER_SEC;
         j->ended_usec = ended * USEC_PER_SEC;
@@ -78,12 +79,12 @@ static void test_last_backup(void **state) {
         _cleanup_free_ char *without = NULL, *with = NULL;
 
         add(&q, nodes, JOB_SUCCEEDED, 500, 510);
-        add(&q, nodes, JOB_REFUSED, 300, 310)->kind = JOB_BACKUP;
+        add(&q, nodes, JOB_REFUSED, 300, 310)->kind = job_kind_from_string("backup");
         without = metrics_format(&q, dir);
         assert_has(without, "dhetcd_last_backup_timestamp_seconds 0.000");
 
-        add(&q, nodes, JOB_SUCCEEDED, 200, 210)->kind = JOB_BACKUP;
-        add(&q, nodes, JOB_SUCCEEDED, 100, 110)->kind = JOB_BACKUP;
+        add(&q, nodes, JOB_SUCCEEDED, 200, 210)->kind = job_kind_from_string("backup");
+        add(&q, nodes, JOB_SUCCEEDED, 100, 110)->kind = job_kind_from_string("backup");
         with = metrics_format(&q, dir);
         assert_has(with, "dhetcd_last_backup_timestamp_seconds 210.000");
 }

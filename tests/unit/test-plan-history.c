@@ -4,6 +4,7 @@
 
 #include "basic/string-util.h"
 #include "engine/plan.h"
+#include "kinds/plans.h"
 #include "test-util.h"
 
 #define STEPS(...) ((const char *const[]){ __VA_ARGS__, NULL })
@@ -12,22 +13,22 @@
 
 /* The plans of 1.0.0. `after` begins with the point of no return. */
 static const struct {
-        JobKind kind;
+        const JobKind *kind;
         const char *const *before, *const *after;
 } plans[] = {
-        { JOB_ADD, STEPS(BEFORE_PROMOTION, "add-early"), STEPS("promote", "finish", "restart", "verify", "unlock") },
-        { JOB_GROW, STEPS("install", BEFORE_PROMOTION, "add-early"),
+        { &kind_add, STEPS(BEFORE_PROMOTION, "add-early"), STEPS("promote", "finish", "restart", "verify", "unlock") },
+        { &kind_grow, STEPS("install", BEFORE_PROMOTION, "add-early"),
           STEPS("promote", "finish", "restart", "verify", "unlock", "install-again") },
-        { JOB_REPLACE, STEPS(BEFORE_PROMOTION, "remove-dead"),
+        { &kind_replace, STEPS(BEFORE_PROMOTION, "remove-dead"),
           STEPS("promote", "remove-member", "remove-stop", "finish", "restart", "verify", "unlock") },
-        { JOB_REMOVE, STEPS("remove-probe", "remove-lock", "backup"),
+        { &kind_remove, STEPS("remove-probe", "remove-lock", "backup"),
           STEPS("remove-member", "remove-stop", "finish", "remove-verify", "unlock") },
-        { JOB_REPAIR, STEPS("repair-probe", "repair-lock", "repair-config", "repair-owner", "repair-verify"),
+        { &kind_repair, STEPS("repair-probe", "repair-lock", "repair-config", "repair-owner", "repair-verify"),
           STEPS("repair-learner", "unlock") },
-        { JOB_RESCUE, STEPS("rescue-probe", "rescue-lock", "rescue-stop", "rescue-data", "rescue-config"),
+        { &kind_rescue, STEPS("rescue-probe", "rescue-lock", "rescue-stop", "rescue-data", "rescue-config"),
           STEPS("rescue-start", "rescue-release", "rescue-verify", "unlock") },
-        { JOB_BACKUP, STEPS("save") },
-        { JOB_INSTALL, STEPS("install") },
+        { &kind_backup, STEPS("save") },
+        { &kind_install, STEPS("install") },
 };
 
 static size_t place_of(const StepList *l, const char *name) {
@@ -58,7 +59,7 @@ static void test_steps_of_1_0_0(void **state) {
 
 /* A step that is taken for another one would report that one's progress. */
 static void test_steps_are_told_apart(void **state) {
-        for (JobKind kind = 0; kind < _JOB_KIND_MAX; kind++) {
+        FOREACH_JOB_KIND (kind) {
                 _cleanup_(step_list_done) StepList l = {};
                 const Plan *plan = plan_of(kind);
 

@@ -8,6 +8,7 @@
 #include "engine/steps/steps.h"
 #include "engine/window.h"
 #include "kinds/add/preflight.h"
+#include "kinds/plans.h"
 #include "test-util.h"
 
 #define GIB ((uint64_t) 1 << 30)

@@ -8,6 +8,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "dhetcdd/job-queue.h"
+#include "kinds/kinds.h"
 
 #define KEEP_BACKUPS 7U
 
@@ -19,7 +20,7 @@ static Job *make(JobQueue *q, JobState state, uint64_t queued) {
         _cleanup_json_ json_t *options = json_pack("{s:I}", "wait-timeout", (json_int_t) 100);
         Job *j = NULL;
 
-        assert_int_equal(job_new(one_node, options, 0, &j), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), one_node, options, 0, &j), 0);
         j->state = state;
         j->queued_usec = queued;
         assert_int_equal(job_set_text(j, "x"), 0);
@@ -191,15 +192,15 @@ static void test_pruning_of_backups(void **state) {
         Job *oldest = make(&q, JOB_SUCCEEDED, 1), *added = make(&q, JOB_SUCCEEDED, 2),
             *failed = make(&q, JOB_REFUSED, 3);
 
-        oldest->kind = failed->kind = JOB_BACKUP;
+        oldest->kind = failed->kind = job_kind_from_string("backup");
         added->ended_usec = failed->ended_usec = now;
         for (unsigned i = 1; i < KEEP_BACKUPS; i++)
-                make(&q, JOB_SUCCEEDED, 3 + i)->kind = JOB_BACKUP;
+                make(&q, JOB_SUCCEEDED, 3 + i)->kind = job_kind_from_string("backup");
         assert_null(prunable(&q, 1, 90, now));
         make(&q, JOB_REFUSED, 10)->ended_usec = now;
         assert_ptr_equal(prunable(&q, 1, 90, now), failed);
         job_queue_remove(&q, failed);
-        make(&q, JOB_SUCCEEDED, 11)->kind = JOB_BACKUP;
+        make(&q, JOB_SUCCEEDED, 11)->kind = job_kind_from_string("backup");
         assert_ptr_equal(prunable(&q, 1, 90, now), oldest);
         job_queue_remove(&q, oldest);
         assert_null(prunable(&q, 1, 90, now));
@@ -211,9 +212,9 @@ static void test_pruning_of_verifications(void **state) {
 
         (void) make(&q, JOB_SUCCEEDED, 1);
         first = make(&q, JOB_SUCCEEDED, 2);
-        first->kind = JOB_VERIFY_BACKUP;
+        first->kind = job_kind_from_string("verify-backup");
         assert_null(prunable(&q, 1, 90, 0));
-        make(&q, JOB_SUCCEEDED, 3)->kind = JOB_VERIFY_BACKUP;
+        make(&q, JOB_SUCCEEDED, 3)->kind = job_kind_from_string("verify-backup");
         assert_ptr_equal(prunable(&q, 1, 90, 0), first);
 }
 
@@ -231,7 +232,7 @@ static void test_on_disk(void **state) {
         _cleanup_(job_freep) Job *a = NULL, *b = NULL;
         _cleanup_free_ char *error = NULL;
 
-        assert_int_equal(job_new(two_nodes, options, 1000, &a), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, options, 1000, &a), 0);
         assert_int_equal(job_set_text(a, "a \"text\" – of it"), 0);
         a->state = JOB_RUNNING;
         a->cancel = true;
@@ -259,7 +260,7 @@ static void test_long_text(void **state) {
         static char text[2000000];
 
         memset(text, 1, sizeof(text) - 1);
-        assert_int_equal(job_new(two_nodes, options, 0, &a), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, options, 0, &a), 0);
         assert_int_equal(job_set_text(a, text), 0);
         assert_int_equal(job_save(a, dir, &error), 0);
         assert_int_equal(job_load(dir, a->id, &b, &error), 0);
@@ -297,15 +298,15 @@ static void test_kinds(void **state) {
         _cleanup_(job_freep) Job *j = make(NULL, JOB_QUEUED, 1), *again = NULL;
         _cleanup_json_ json_t *kept = NULL;
 
-        assert_int_equal(j->kind, JOB_ADD);
-        j->kind = JOB_RESCUE;
+        assert_ptr_equal(j->kind, job_kind_from_string("add"));
+        j->kind = job_kind_from_string("rescue");
         kept = job_to_json(j);
         assert_string_equal(json_get_string(kept, "kind"), "rescue");
         assert_int_equal(job_from_json(kept, &again, NULL), 0);
-        assert_int_equal(again->kind, JOB_RESCUE);
-        for (JobKind k = 0; k < _JOB_KIND_MAX; k++)
-                assert_int_equal(job_kind_from_string(job_traits(k)->name), k);
-        assert_non_null(job_traits(_JOB_KIND_INVALID));
+        assert_ptr_equal(again->kind, job_kind_from_string("rescue"));
+        FOREACH_JOB_KIND (k)
+                assert_ptr_equal(job_kind_from_string(k->name), k);
+        assert_null(job_kind_from_string("unknown"));
 }
 
 /* Appends a whole record to the job's log through the writer that the worker uses. */
@@ -421,7 +422,7 @@ static void test_advice(void **state) {
         _cleanup_(job_freep) Job *j = NULL;
         TxnState found;
 
-        assert_int_equal(job_new(one_node, options, 0, &j), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), one_node, options, 0, &j), 0);
         own = job_dir(j, dir);
         assert_true(mkdir_durable(own, 0700) >= 0);
         assert_int_equal(txn_log_open(own, true, &l, NULL), 0);

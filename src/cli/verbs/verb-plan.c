@@ -7,6 +7,7 @@
 #include "basic/string-util.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 #include "verb-cluster.h"
 #include "verb-plan.h"
@@ -164,7 +165,7 @@ static void print_command(const char *kind, const json_t *v) {
                 printf("Nothing was changed. To do it: dhetcd restore %s\n", options ?: "BACKUP");
                 return;
         }
-        if (job_traits(job_kind_from_string(kind))->nodes_max == 0) {
+        if (job_kind_from_string(kind)->nodes_max == 0) {
                 printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", options ?: "");
                 return;
         }
@@ -253,14 +254,14 @@ static int plan_restore(char **words) {
 
 /* "plan NODE…" is of "add". */
 int verb_plan(int argc, char **argv) {
-        JobKind kind = job_kind_from_string(argv[1]);
-        bool named = kind >= 0, replaces = named && job_find_option(kind, "old");
-        bool takes_nodes = !named || job_traits(kind)->nodes_max > 0;
+        const JobKind *kind = job_kind_from_string(argv[1]);
+        bool named = kind, replaces = named && job_find_option(kind, "old");
+        bool takes_nodes = !named || kind->nodes_max > 0;
 
-        if (kind == JOB_RESTORE)
+        if (streq(argv[1], "restore"))
                 return plan_restore(argv + 2);
         if (argc < 1 + named + replaces + takes_nodes || (replaces && argc > 4) || (!takes_nodes && argc > 2) ||
-            (named && !job_traits(kind)->previews)) {
+            (named && !kind->previews)) {
                 fprintf(stderr, "dhetcd: Usage: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD NEW, "
                                 "plan restore BACKUP, plan defrag or plan renew\n");
                 return EXIT_USAGE;

@@ -6,6 +6,7 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/v0.h"
+#include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
@@ -69,7 +70,7 @@ static int ask_and_start(const char *kind, const char *what, char **nodes) {
 }
 
 int verb_start(int argc, char **argv) {
-        JobKind kind = job_kind_from_string(argv[0]);
+        const JobKind *kind = job_kind_from_string(argv[0]);
         char **nodes = argv + 1;
 
         if (job_find_option(kind, "installer-dir")) {
@@ -84,14 +85,14 @@ int verb_start(int argc, char **argv) {
                 args.old = *nodes++;
                 request_set("old", json_string(args.old));
         }
-        if (job_traits(kind)->removes) {
+        if (kind->removes) {
                 _cleanup_free_ char *what = format("%s will be permanently removed from the etcd cluster. Its etcd is "
                                                    "stopped and disabled, and its data is moved aside.",
                                                    argv[1]);
 
                 return ask_and_start(argv[0], what ?: argv[1], nodes);
         }
-        if (job_traits(kind)->confirm)
-                return ask_and_start(argv[0], job_traits(kind)->confirm, nodes);
+        if (kind->confirm)
+                return ask_and_start(argv[0], kind->confirm, nodes);
         return start_job_of_kind(argv[0], nodes);
 }

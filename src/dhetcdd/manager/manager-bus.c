@@ -22,10 +22,9 @@ static int add_job(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char *
         _cleanup_(job_freep) Job *owned = NULL;
         int r;
 
-        r = job_new(q->nodes, q->options, uid, &owned);
+        r = job_new(q->kind, q->nodes, q->options, uid, &owned);
         if (r < 0)
                 return r;
-        owned->kind = q->kind;
         r = manager_add_job(m, owned, reterr);
         if (r < 0)
                 return r;
@@ -44,10 +43,9 @@ int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus
         Job *j;
         int r;
 
-        r = manager_ask(m, message, job_traits(q->kind)->action, q->nodes,
-                        (const char *const[]){ "kind", job_traits(q->kind)->name, "job",
-                                               json_get_string(q->options, "job") ?: "", "dir",
-                                               json_get_string(q->options, "installer-dir") ?: "", "old",
+        r = manager_ask(m, message, q->kind->action, q->nodes,
+                        (const char *const[]){ "kind", q->kind->name, "job", json_get_string(q->options, "job") ?: "",
+                                               "dir", json_get_string(q->options, "installer-dir") ?: "", "old",
                                                json_get_string(q->options, "old") ?: "", NULL },
                         self, error);
         if (r != 0)
@@ -63,11 +61,11 @@ int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus
         if (r >= 0)
                 r = manager_gather_join(m, q, uid, &j, &text);
         if (r == 0 && !q->wait) {
-                r = manager_refuse_while_busy(m, q->kind == JOB_ADD ? " or omit --no-wait" : "", error);
+                r = manager_refuse_while_busy(m, streq(q->kind->name, "add") ? " or omit --no-wait" : "", error);
                 if (r < 0)
                         return r;
         }
-        if (r == 0 && job_traits(q->kind)->leaves_out)
+        if (r == 0 && q->kind->leaves_out)
                 r = manager_check_rescue(m, q->kind, q->options, &text);
         if (r == 0)
                 r = v0_resolve_backup(m->jobs_dir, q->options, &text);
@@ -120,7 +118,7 @@ static int read_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error
 static int check_job(Manager *m, sd_bus_message *message, const char *action, const Job *j, const char *verb,
                      sd_bus_message_handler_t self, sd_bus_error *error) {
         _cleanup_free_ char *text =
-                format("Authentication is required to %s job $(job) (%s $(nodes)).", verb, job_traits(j->kind)->doing);
+                format("Authentication is required to %s job $(job) (%s $(nodes)).", verb, j->kind->doing);
 
         return text ? manager_ask(m, message, action, j->nodes,
                                   (const char *const[]){ "job", j->id, POLKIT_MESSAGE, text, NULL }, self, error)
@@ -129,7 +127,7 @@ static int check_job(Manager *m, sd_bus_message *message, const char *action, co
 
 /* Whoever requested a job may cancel it with the same right; anybody else needs the right to roll back. */
 static const char *action_to_cancel(const Job *j, uid_t uid) {
-        return uid == j->uid ? job_traits(j->kind)->action : POLKIT_ROLLBACK;
+        return uid == j->uid ? j->kind->action : POLKIT_ROLLBACK;
 }
 
 static int method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -163,9 +161,9 @@ static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) 
         TxnState state;
         int r;
 
-        if (!job_adds_members(j->kind) || job_traits(j->kind)->removes)
+        if (!job_adds_members(j->kind) || j->kind->removes)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is a %s, which cannot be rolled back",
-                                         j->id, job_traits(j->kind)->name);
+                                         j->id, j->kind->name);
         if (j->taken_over_from)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
                                          "Job %s was taken over from %s, and cannot be rolled back without that host",

@@ -81,16 +81,16 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
 void manager_end_schedules(const Manager *m, char *const *added);
 
 /* manager-rescue.c */
-int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options,
+int manager_check_rescue(const Manager *m, const JobKind *kind, const json_t *options,
                          char **reterr);            /* whether it may be requested now */
 void manager_end_rescued(Manager *m, const Job *j); /* j has succeeded: the stuck job whose place it took has ended */
 
 /* Refuses a backup that is named by a path unless the caller is root; a rescue has always taken one. */
-int manager_check_backup_path(sd_bus_message *message, JobKind kind, const json_t *options, char **reterr);
+int manager_check_backup_path(sd_bus_message *message, const JobKind *kind, const json_t *options, char **reterr);
 
 /* manager-request.c: the request for a job. */
 typedef struct JobRequest {
-        JobKind kind;
+        const JobKind *kind;
         char **nodes;
         json_t *options; /* complete: what was not said comes from the configuration */
         char **warnings; /* of the configuration */
@@ -100,14 +100,14 @@ typedef struct JobRequest {
 } JobRequest;
 void job_request_done(JobRequest *q);
 /* Reads nodes, options and flags from the message's current position. Sets `error` on failure. */
-int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_bus_error *error);
+int job_request_read(sd_bus_message *message, const JobKind *kind, JobRequest *ret, sd_bus_error *error);
 /* The same for a method that has other arguments: those of `parts`, in this order, then the flags. */
 typedef enum RequestParts {
         REQUEST_INSTALLER_DIR = 1 << 0,
         REQUEST_NODES = 1 << 1,
         REQUEST_OPTIONS = 1 << 2,
 } RequestParts;
-int job_request_read_parts(sd_bus_message *message, JobKind kind, RequestParts parts, JobRequest *ret,
+int job_request_read_parts(sd_bus_message *message, const JobKind *kind, RequestParts parts, JobRequest *ret,
                            sd_bus_error *error);
 /* Reads a whole message: the job kind, then the rest as job_request_read(). */
 int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error);

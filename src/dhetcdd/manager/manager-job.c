@@ -55,13 +55,13 @@ void manager_end_job(Manager *m, Job *j, JobState state, const char *text) {
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 notify(m, j);
         manager_set_job(m, j, state, text);
-        if (job_traits(j->kind)->leaves_out)
+        if (j->kind->leaves_out)
                 manager_follow_jobs(m);
         manager_kick(m);
 }
 
 int manager_add_job(Manager *m, Job *j, char **reterr) {
-        _cleanup_free_ char *what = job_phrase(job_traits(j->kind)->doing, j->nodes);
+        _cleanup_free_ char *what = job_phrase(j->kind->doing, j->nodes);
         int r, k;
 
         if (!what)
@@ -141,7 +141,7 @@ void manager_follow_jobs(Manager *m) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
                 Job *j = m->queue.jobs[i];
                 _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, m->jobs_dir, j->id);
-                bool watches = job_traits(j->kind)->leaves_out;
+                bool watches = j->kind->leaves_out;
 
                 if (watches && (j->state == JOB_STUCK || !job_state_is_open(j->state)))
                         pass_news_on(m, j);

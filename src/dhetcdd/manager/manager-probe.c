@@ -218,9 +218,8 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
         if (r <= 0)
                 return r < 0 ? r : 1;
         r = job_request_read_any(message, &q, error);
-        if (r >= 0 && !job_traits(q.kind)->previews)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "No plan can be shown for %s",
-                                         job_traits(q.kind)->name);
+        if (r >= 0 && !q.kind->previews)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "No plan can be shown for %s", q.kind->name);
         if (r >= 0) {
                 r = job_request_window(q.options, &text);
                 if (r < 0)
@@ -236,7 +235,7 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
         if (r < 0)
                 return manager_set_error(error, r, text);
 
-        request = json_pack("{ss so sO*}", "kind", job_traits(q.kind)->name, "nodes", json_from_strv(q.nodes),
-                            "options", q.options);
+        request =
+                json_pack("{ss so sO*}", "kind", q.kind->name, "nodes", json_from_strv(q.nodes), "options", q.options);
         return request ? begin_probe(m, message, request, error) : -ENOMEM;
 }

@@ -11,6 +11,7 @@
 #include "basic/time-of-day.h"
 #include "dhetcdd/v0/v0.h"
 #include "disk/own-address.h"
+#include "kinds/kinds.h"
 #include "manager-internal.h"
 
 #define WAIT_TIMEOUT_MAX (366 * 86400 * USEC_PER_SEC)
@@ -44,7 +45,7 @@ int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *c
 
 int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error) {
         const Job *ahead = manager_running_job(m) ?: job_queue_next(&m->queue);
-        _cleanup_free_ char *what = ahead ? job_phrase(job_traits(ahead->kind)->doing, ahead->nodes) : NULL;
+        _cleanup_free_ char *what = ahead ? job_phrase(ahead->kind->doing, ahead->nodes) : NULL;
 
         if (!ahead)
                 return 0;
@@ -86,7 +87,7 @@ static int check_node(const char *node, char **nodes, char **reterr) {
 }
 
 static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
-        unsigned max = job_traits(q->kind)->nodes_max;
+        unsigned max = q->kind->nodes_max;
         const char *node;
         int r;
 
@@ -109,7 +110,7 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
 
 /* A job that takes no nodes is about this host. */
 static int complete_nodes(JobRequest *q, char **reterr) {
-        unsigned max = job_traits(q->kind)->nodes_max;
+        unsigned max = q->kind->nodes_max;
         char own[256];
 
         if (q->nodes)
@@ -160,7 +161,7 @@ static int read_option_value(sd_bus_message *message, const JobOption *o, json_t
 }
 
 /* One {sv}. */
-static int read_option(sd_bus_message *message, JobKind kind, json_t *options, char **reterr) {
+static int read_option(sd_bus_message *message, const JobKind *kind, json_t *options, char **reterr) {
         json_t *value = NULL;
         const char *name, *type;
         const JobOption *o;
@@ -189,7 +190,7 @@ static int read_option(sd_bus_message *message, JobKind kind, json_t *options, c
         return sd_bus_message_exit_container(message);
 }
 
-static int read_options(sd_bus_message *message, JobKind kind, json_t *options, char **reterr) {
+static int read_options(sd_bus_message *message, const JobKind *kind, json_t *options, char **reterr) {
         size_t n = 0;
         int r;
 
@@ -209,11 +210,11 @@ static int read_options(sd_bus_message *message, JobKind kind, json_t *options, 
 }
 
 /* What has to be right whatever the job will find. */
-static int check_options(JobKind kind, const json_t *options, char **reterr) {
+static int check_options(const JobKind *kind, const json_t *options, char **reterr) {
         const char *dir = json_get_string(options, "installer-dir"), *job = json_get_string(options, "job"),
                    *snapshot = json_get_string(options, "from-snapshot"), *old = json_get_string(options, "old");
 
-        for (const JobOption *o = job_traits(kind)->options; o && o->name; o++)
+        for (const JobOption *o = kind->options; o && o->name; o++)
                 if (o->required && !json_object_get(options, o->name))
                         return fail(reterr, -EINVAL, "Option '%s' is missing", o->name);
         if (old && check_node(old, NULL, reterr) < 0)
@@ -229,12 +230,12 @@ static int check_options(JobKind kind, const json_t *options, char **reterr) {
         return 0;
 }
 
-static json_t *default_options(JobKind kind, const Config *c) {
-        if (job_traits(kind)->adds)
+static json_t *default_options(const JobKind *kind, const Config *c) {
+        if (kind->adds)
                 return json_pack("{s:b, s:s, s:b, s:b, s:I}", "wait", 1, "restart", c->restart, "move-data-aside",
                                  (int) c->move_data_aside, "require-odd", (int) c->require_odd, "wait-timeout",
                                  (json_int_t) c->wait_timeout_usec);
-        if (job_traits(kind)->queues)
+        if (kind->queues)
                 return json_pack("{s:I}", "wait-timeout", (json_int_t) c->wait_timeout_usec);
         return json_object();
 }
@@ -298,7 +299,7 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         r = check_options(q->kind, q->options, reterr);
         if (r < 0)
                 return r;
-        q->wait = job_traits(q->kind)->queues && !json_is_false(json_object_get(q->options, "wait"));
+        q->wait = q->kind->queues && !json_is_false(json_object_get(q->options, "wait"));
         q->gather = json_is_true(json_object_get(q->options, "gather"));
         q->instance = copy_or_null(json_get_string(q->options, "instance"));
         (void) json_object_del(q->options, "gather");
@@ -306,7 +307,7 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         return v0_take_policy(q->options, strv_length(q->nodes), reterr);
 }
 
-int job_request_read_parts(sd_bus_message *message, JobKind kind, RequestParts parts, JobRequest *ret,
+int job_request_read_parts(sd_bus_message *message, const JobKind *kind, RequestParts parts, JobRequest *ret,
                            sd_bus_error *error) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *text = NULL;
@@ -321,13 +322,13 @@ int job_request_read_parts(sd_bus_message *message, JobKind kind, RequestParts p
         return r < 0 ? manager_set_error(error, r, text) : 0;
 }
 
-int job_request_read(sd_bus_message *message, JobKind kind, JobRequest *ret, sd_bus_error *error) {
+int job_request_read(sd_bus_message *message, const JobKind *kind, JobRequest *ret, sd_bus_error *error) {
         return job_request_read_parts(message, kind, REQUEST_NODES | REQUEST_OPTIONS, ret, error);
 }
 
 int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error) {
         const char *name;
-        JobKind kind;
+        const JobKind *kind;
         int r;
 
         r = sd_bus_message_rewind(message, true);
@@ -336,7 +337,7 @@ int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error 
         if (r < 0)
                 return r;
         kind = job_kind_from_string(name);
-        if (kind < 0)
+        if (!kind)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Unknown kind of job '%s'", SHORT(name));
         return job_request_read(message, kind, ret, error);
 }

@@ -12,7 +12,7 @@
 
 /* The job that has locked this host must be the named one, and stuck; one of another host is taken over first, so
  * that that host does not go on with it when it comes back. */
-int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options, char **reterr) {
+int manager_check_rescue(const Manager *m, const JobKind *kind, const json_t *options, char **reterr) {
         const char *named = json_get_string(options, "job");
         _cleanup_(host_lock_done) HostLock lock = {};
         const Job *j;
@@ -25,7 +25,7 @@ int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options, 
                 return fail(reterr, -EINVAL,
                             "This host is locked by job %s of %s. Take it over first: dhetcd recover --takeover %s",
                             lock.job, lock.coordinator, lock.job);
-        if (r > 0 && !streq(lock.job, named) && kind == JOB_RESTORE)
+        if (r > 0 && !streq(lock.job, named) && streq(kind->name, "restore"))
                 return fail(reterr, -EINVAL,
                             "This host is locked by job %s of %s. To end that job with the restore, run \"dhetcd "
                             "restore %s %s\"",
@@ -45,14 +45,14 @@ int manager_check_rescue(const Manager *m, JobKind kind, const json_t *options, 
 }
 
 void manager_end_rescued(Manager *m, const Job *j) {
-        const char *named = job_traits(j->kind)->leaves_out ? json_get_string(j->options, "job") : NULL;
+        const char *named = j->kind->leaves_out ? json_get_string(j->options, "job") : NULL;
         Job *stuck = named ? job_queue_find(&m->queue, named) : NULL;
         _cleanup_free_ char *text = NULL;
 
         /* It may have been asked to recover meanwhile, and waits for this one. */
         if (!stuck || (stuck->state != JOB_STUCK && stuck->state != JOB_RUNNING))
                 return;
-        if (j->kind == JOB_RESTORE)
+        if (streq(j->kind->name, "restore"))
                 text = format("job %s restored a backup instead; there is nothing left to recover", j->id);
         else
                 text = format("the quorum was lost, and job %s made this member a cluster of its own; there is nothing "
@@ -62,12 +62,12 @@ void manager_end_rescued(Manager *m, const Job *j) {
 }
 
 /* Root would read the file for the caller, and run etcd on it. */
-int manager_check_backup_path(sd_bus_message *message, JobKind kind, const json_t *options, char **reterr) {
+int manager_check_backup_path(sd_bus_message *message, const JobKind *kind, const json_t *options, char **reterr) {
         const char *name = json_get_string(options, "from-snapshot");
         uid_t uid;
         int r;
 
-        if (!name || *name != '/' || kind == JOB_RESCUE)
+        if (!name || *name != '/' || streq(kind->name, "rescue"))
                 return 0;
 
         r = polkit_caller_uid(message, &uid);

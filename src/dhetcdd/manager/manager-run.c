@@ -279,7 +279,8 @@ void job_run_cancel(JobRun *t) {
         /* What goes back already is not disturbed, and what is beyond the commit only goes forward; the last run of an
          * installer ends. */
         if (job_log_state(t->job, t->manager->jobs_dir, &state, &reason, NULL) >= 0 &&
-            (state == TXN_UNDOING || (state == TXN_FORWARD && t->job->kind != JOB_GROW) || state >= TXN_SUCCEEDED))
+            (state == TXN_UNDOING || (state == TXN_FORWARD && !streq(t->job->kind->name, "grow")) ||
+             state >= TXN_SUCCEEDED))
                 return;
         if (!t->alive)
                 return; /* decide_from_log() heeds it */

@@ -9,6 +9,7 @@
 #include "basic/time-of-day.h"
 #include "dhetcdd/v0/v0.h"
 #include "disk/add-timer.h"
+#include "kinds/kinds.h"
 #include "manager-internal.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
@@ -104,7 +105,7 @@ static int read_schedule_request(sd_bus_message *message, JobRequest *q, const c
 
         r = sd_bus_message_rewind(message, true);
         if (r >= 0)
-                r = job_request_read(message, JOB_ADD, q, error);
+                r = job_request_read(message, job_kind_from_string("add"), q, error);
         if (r >= 0)
                 r = sd_bus_message_read(message, "ss", on, until);
         if (r < 0)
@@ -227,7 +228,8 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
                 return -ENOMEM;
         r = job_request_window(options, &why);
         if (r >= 0)
-                r = job_new(nodes, options, (uint32_t) json_get_integer(schedule, "uid", 0), &j);
+                r = job_new(job_kind_from_string("add"), nodes, options,
+                            (uint32_t) json_get_integer(schedule, "uid", 0), &j);
         if (r >= 0)
                 r = manager_add_job(m, j, &why);
         if (r < 0)

@@ -70,8 +70,7 @@ static int watch_unit_message(sd_bus *bus, const Job *j, sd_bus_message **ret) {
 
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret) {
         bool runs = streq(verb, "run");
-        _cleanup_free_ char *what = runs ? job_title(j->kind, j->nodes)
-                                         : job_phrase(job_traits(j->kind)->noun, j->nodes),
+        _cleanup_free_ char *what = runs ? job_title(j->kind, j->nodes) : job_phrase(j->kind->noun, j->nodes),
                             *title = format("%s%s (job %s)",
                                             runs                    ? ""
                                             : streq(verb, "revert") ? "Rolling back the "

@@ -47,7 +47,7 @@ static void revert_ended(Manager *m, Job *j, TxnState state, const char *reason)
 static const char *success_text(const Manager *m, const Job *j) {
         _cleanup_free_ char *dir = job_dir(j, m->jobs_dir);
         _cleanup_json_ json_t *records = NULL, *steps = NULL;
-        const JobTraits *traits = job_traits(j->kind);
+        const JobKind *traits = j->kind;
 
         if (!traits->adds || !dir || txn_log_read(dir, &records, NULL, NULL) < 0)
                 return traits->job_did;
@@ -55,7 +55,7 @@ static const char *success_text(const Manager *m, const Job *j) {
         steps = job_steps(records);
         if (!streq(json_get_string(json_find(steps, "step", "lock"), "state"), "skipped"))
                 return traits->job_did;
-        if (j->kind == JOB_GROW)
+        if (streq(j->kind->name, "grow"))
                 return "installed; already in the etcd cluster, so no member was added";
         return "already in the etcd cluster; nothing was changed";
 }
@@ -81,7 +81,7 @@ static void on_run_ended(Manager *m, Job *j, TxnState state, const char *reason)
                 manager_end_rescued(m, j);
                 if (job_adds_members(j->kind))
                         manager_end_schedules(m, j->nodes);
-                return manager_end_job(m, j, JOB_SUCCEEDED, text ?: job_traits(j->kind)->job_did);
+                return manager_end_job(m, j, JOB_SUCCEEDED, text ?: j->kind->job_did);
         case TXN_ROLLED_BACK:
                 return manager_end_job(m, j, JOB_ROLLED_BACK, reason ?: "rolled back");
         case TXN_FAILED:
@@ -114,8 +114,7 @@ static void report_waiting(Manager *m) {
 
         for (size_t i = 0; ahead && i < m->queue.n; i++) {
                 Job *j = m->queue.jobs[i];
-                _cleanup_free_ char *what = job_phrase(job_traits(ahead->kind)->noun, ahead->nodes), *until = NULL,
-                                    *text = NULL;
+                _cleanup_free_ char *what = job_phrase(ahead->kind->noun, ahead->nodes), *until = NULL, *text = NULL;
 
                 if (j->state != JOB_QUEUED)
                         continue;
@@ -133,13 +132,13 @@ static void report_waiting(Manager *m) {
 /* Caller frees; NULL on OOM. */
 static char *present_text(const Job *j) {
         const char *verb = j->revert ? "rolling back" : j->recover ? "recovering" : j->cancel ? "canceling" : NULL;
-        _cleanup_free_ char *what = job_phrase(verb ? job_traits(j->kind)->noun : job_traits(j->kind)->doing, j->nodes);
+        _cleanup_free_ char *what = job_phrase(verb ? j->kind->noun : j->kind->doing, j->nodes);
 
         return verb && what ? format("%s the %s", verb, what) : TAKE_PTR(what);
 }
 
-static bool needs_free_hosts(JobKind kind) {
-        return job_traits(kind)->nodes_max > 0 || kind == JOB_DEFRAG || kind == JOB_RENEW;
+static bool needs_free_hosts(const JobKind *kind) {
+        return kind->nodes_max > 0 || streq(kind->name, "defrag") || streq(kind->name, "renew");
 }
 
 /* A stuck job that has locked this host is not tried again while another one is at work: neither would come to an end.
@@ -196,7 +195,7 @@ static void prune_later(Manager *m) {
 static bool watches_for_hosts(const Manager *m, const Job *j) {
         _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, m->jobs_dir, j->id);
 
-        return job_traits(j->kind)->leaves_out && (!path || path_exists(path) != 0);
+        return j->kind->leaves_out && (!path || path_exists(path) != 0);
 }
 
 static void prune(Manager *m) {

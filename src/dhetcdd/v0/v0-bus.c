@@ -10,6 +10,7 @@
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "dhetcdd/manager/manager-internal.h"
+#include "kinds/kinds.h"
 #include "systemd/vtable.h"
 
 #define INSTALLS_DIR DHETCD_STATE_DIR "/installs"
@@ -18,14 +19,14 @@
 
 static const struct {
         const char *member;
-        JobKind kind;
+        const char *kind;
         RequestParts parts;
 } starters[] = {
-        { "AddNodes", JOB_ADD, REQUEST_NODES | REQUEST_OPTIONS },
-        { "Rescue", JOB_RESCUE, REQUEST_OPTIONS },
-        { "Repair", JOB_REPAIR, 0 },
-        { "Install", JOB_INSTALL, REQUEST_INSTALLER_DIR | REQUEST_OPTIONS },
-        { "Grow", JOB_GROW, REQUEST_INSTALLER_DIR | REQUEST_NODES | REQUEST_OPTIONS },
+        { "AddNodes", "add", REQUEST_NODES | REQUEST_OPTIONS },
+        { "Rescue", "rescue", REQUEST_OPTIONS },
+        { "Repair", "repair", 0 },
+        { "Install", "install", REQUEST_INSTALLER_DIR | REQUEST_OPTIONS },
+        { "Grow", "grow", REQUEST_INSTALLER_DIR | REQUEST_NODES | REQUEST_OPTIONS },
 };
 
 static int method_start(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -40,7 +41,7 @@ static int method_start(sd_bus_message *message, void *userdata, sd_bus_error *e
         r = sd_bus_message_rewind(message, true);
         if (r < 0)
                 return r;
-        r = job_request_read_parts(message, starters[i].kind, starters[i].parts, &q, error);
+        r = job_request_read_parts(message, job_kind_from_string(starters[i].kind), starters[i].parts, &q, error);
         if (r < 0)
                 return r;
         return manager_start_job(userdata, message, &q, method_start, error);
@@ -62,15 +63,16 @@ static const char *install_state(JobState state) {
 }
 
 static bool is_install(const Job *j) {
-        return j && (j->kind == JOB_INSTALL || j->kind == JOB_GROW);
+        return j && (streq(j->kind->name, "install") || streq(j->kind->name, "grow"));
 }
 
 /* The installer's output is in the journal alone, so there are no "lines". */
 static json_t *install_of_job(const Job *j) {
         return json_pack("{ss ss ss s[] ss? so sI sI sI}", "install", j->id, "state", install_state(j->state), "text",
                          j->text ?: "", "lines", "dir", json_get_string(j->options, "installer-dir"), "nodes",
-                         j->kind == JOB_GROW ? json_from_strv(j->nodes) : json_array(), "uid", (json_int_t) j->uid,
-                         "asked_usec", (json_int_t) j->queued_usec, "ended_usec", (json_int_t) j->ended_usec);
+                         streq(j->kind->name, "grow") ? json_from_strv(j->nodes) : json_array(), "uid",
+                         (json_int_t) j->uid, "asked_usec", (json_int_t) j->queued_usec, "ended_usec",
+                         (json_int_t) j->ended_usec);
 }
 
 /* Returns NULL where 0.1.0 has left no such record. */

@@ -8,6 +8,7 @@
 #include "engine/hosts.h"
 #include "engine/steps/finish.h"
 #include "engine/steps/nodes.h"
+#include "kinds/plans.h"
 #include "kinds/remove/remove.h"
 #include "kinds/restore/restore.h"
 
@@ -115,7 +116,7 @@ static int stop_removed(Work *w, Host *h, char **reterr) {
         int r;
 
         r = remove_stop_host(w, h, reterr);
-        if (r < 0 || !job_traits(w->request->kind)->leaves_out)
+        if (r < 0 || !w->request->kind->leaves_out)
                 return r;
         return redirect_clients(w, h, reterr);
 }
@@ -133,7 +134,7 @@ static int find_old_lock(Work *w, Host *h, char **ret, char **reterr) {
                 return r;
 
         lock = json_object_get(records, "lock");
-        if (job_traits(w->request->kind)->leaves_out && json_get_string(lock, "job") &&
+        if (w->request->kind->leaves_out && json_get_string(lock, "job") &&
             !streq(json_get_string(lock, "job"), w->job) &&
             json_get_integer(lock, "since_usec", INT64_MAX) < json_get_integer(origin, "usec", 0))
                 job = json_get_string(lock, "job");

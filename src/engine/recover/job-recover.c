@@ -28,6 +28,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "engine/steps/steps.h"
+#include "kinds/plans.h"
 #include "lost-host.h"
 #include "revert.h"
 #include "takeover.h"
@@ -119,7 +120,7 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
 
 static void announce(Work *w, TxnState state) {
         const char *result = getenv("SERVICE_RESULT"), *status = getenv("EXIT_STATUS"); /* as ExecStopPost= */
-        _cleanup_free_ char *what = job_phrase(job_traits(w->request->kind)->noun, w->request->nodes),
+        _cleanup_free_ char *what = job_phrase(w->request->kind->noun, w->request->nodes),
                             *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
 
         work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL,

@@ -42,7 +42,7 @@ static void report_return(Work *w, const Host *h, Converged what, TxnState state
                 work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h,
                            "%s is back, and was updated to the outcome of job %s: %s", h->address, w->job,
                            txn_state_to_string(state));
-        if (what != CONVERGED_STOPPED || !job_traits(w->request->kind)->leaves_out)
+        if (what != CONVERGED_STOPPED || !w->request->kind->leaves_out)
                 return;
 
         text = format("%s returned with the old cluster's data. Its etcd was stopped and disabled, and its data kept. "
@@ -130,7 +130,7 @@ void lost_host_stop_left_out(Work *w) {
         bool failed;
 
         /* The list has these members from the point of no return on. Whatever fails here is retried with the job. */
-        if (!job_traits(w->request->kind)->leaves_out || !w->etcd)
+        if (!w->request->kind->leaves_out || !w->etcd)
                 return;
 
         /* The job may be stuck before it has learnt the restored cluster's IDs, and with a token of the old cluster. */

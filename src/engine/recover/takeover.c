@@ -12,6 +12,7 @@
 #include "engine/cluster/quorum.h"
 #include "engine/hosts.h"
 #include "kinds/install/install.h"
+#include "kinds/plans.h"
 #include "takeover-follow.h"
 #include "undo-job.h"
 

@@ -7,6 +7,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "finish.h"
+#include "kinds/plans.h"
 #include "nodes.h"
 #include "steps.h"
 
@@ -58,7 +59,7 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
         }
 
         ret->request = (ConfigureRequest){ .membership = ret->membership, .values = ret->values };
-        if (!job_traits(w->request->kind)->adds) {
+        if (!w->request->kind->adds) {
                 ret->request.without = w->request->old;
                 return 0;
         }
@@ -86,7 +87,7 @@ int finish_host(Work *w, Host *h, bool check, char **reterr) {
         _cleanup_(finish_done) Finish f = {};
         int r;
 
-        if (w->request->kind == JOB_REPAIR) /* it has no new members to announce */
+        if (w->request->kind == &kind_repair) /* it has no new members to announce */
                 return 0;
         r = make_request(w, h, check, &f);
         if (r < 0)

@@ -33,7 +33,7 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
                         h->reach = host_is_unreachable(view_host(v, h->address)->error_code) ? REACH_SILENT
                                                                                              : REACH_ANSWERS;
 
-        return view_gather_survey_and_data(w, job_traits(w->request->kind)->adds ? SURVEY_KNOWN_LOGINS : 0, v);
+        return view_gather_survey_and_data(w, w->request->kind->adds ? SURVEY_KNOWN_LOGINS : 0, v);
 }
 
 int verify_outcome(Work *w, Moment moment, char **reterr) {
@@ -73,7 +73,7 @@ char *verify_failure(const Work *w) {
 
         if (!why)
                 return NULL;
-        if (job_traits(w->request->kind)->nodes_max == 0)
+        if (w->request->kind->nodes_max == 0)
                 return format("the job has done what was requested, but a check now fails: %s", why);
         return format("the members were changed as requested, but a check now fails: %s", why);
 }

@@ -166,7 +166,7 @@ static int check_restored(const Call *c, const json_t *before, bool data_was_mov
 static bool is_rehearsal(const Call *c) {
         _cleanup_json_ json_t *plan = host_plan_read(c->job);
 
-        return job_kind_from_string(json_get_string(json_object_get(plan, "job"), "kind")) == JOB_REHEARSE;
+        return streq(json_get_string(json_object_get(plan, "job"), "kind"), "rehearse");
 }
 
 /* A rehearsal touches etcd only on a host whose data directory it has prepared. Elsewhere an operator may start or stop

@@ -110,7 +110,7 @@ static int trust_package(Work *w, const char *path, char **reterr) {
         if (r < 0)
                 return r;
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                if (job_traits(w->request->kind)->adds)
+                if (w->request->kind->adds)
                         note_if_pinned(w, h, &tls.servers);
         r = work_trust(w, &tls.servers, reterr);
         if (r <= 0)

@@ -58,7 +58,7 @@ static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, char **
                 .number = number,
                 .values = values,
                 .settings = shared->settings,
-                .rehearsal = job_traits(w->request->kind)->rehearses,
+                .rehearsal = w->request->kind->rehearses,
                 .membership = shared->membership,
         };
         return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);

@@ -7,6 +7,7 @@
 #include "basic/json-file.h"
 #include "engine/cluster/cluster.h"
 #include "inspect/gather.h"
+#include "kinds/kinds.h"
 
 /* ---- the jobs of this host ---- */
 
@@ -34,7 +35,7 @@ static json_t *newest_job(bool (*matches)(const json_t *job, const char *what), 
 }
 
 static bool removes(const json_t *job, const char *address) {
-        if (streq(json_get_string(job, "kind"), job_traits(JOB_REMOVE)->name))
+        if (streq(json_get_string(job, "kind"), "remove"))
                 return json_has_string(json_object_get(job, "nodes"), address);
         return streq(json_get_string(json_object_get(job, "options"), "old"), address) &&
                !json_has_string(json_object_get(job, "nodes"), address);
@@ -42,22 +43,22 @@ static bool removes(const json_t *job, const char *address) {
 
 /* A job that wanted to add the node after its removal makes it a new one, whatever became of that job. */
 static bool decides_about(const json_t *job, const char *address) {
-        JobKind kind = job_kind_from_string(json_get_string(job, "kind"));
+        const JobKind *kind = job_kind_from_string(json_get_string(job, "kind"));
 
         if (removes(job, address))
                 return streq(json_get_string(job, "state"), "succeeded");
-        return kind >= 0 && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address);
+        return kind && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address);
 }
 
 static bool shows_member(const json_t *job, const char *address) {
-        JobKind kind = job_kind_from_string(json_get_string(job, "kind"));
+        const JobKind *kind = job_kind_from_string(json_get_string(job, "kind"));
         const char *state = json_get_string(job, "state");
 
         if (!streq(state, "succeeded") && !streq(state, "failed") && !json_get_string(job, "why_revert"))
                 return false;
 
         return removes(job, address) ||
-               (kind >= 0 && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address));
+               (kind && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address));
 }
 
 bool address_was_member(const char *address) {

@@ -13,6 +13,7 @@
 #include "deephaven/installer.h"
 #include "engine/hosts.h"
 #include "engine/steps/steps.h"
+#include "kinds/plans.h"
 #include "left-to-do.h"
 
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)
@@ -334,7 +335,7 @@ static int install_check(void *world, char **reterr) {
         r = installer_find(w->request->install.dir, &i, reterr);
         if (r < 0)
                 return r;
-        if (job_traits(w->request->kind)->adds) {
+        if (w->request->kind->adds) {
                 r = missing_in_cnf(w, &missing, reterr);
                 if (r < 0)
                         return r;
@@ -349,15 +350,15 @@ static int install_apply(void *world, char **reterr) {
         Work *w = world;
         int r;
 
-        if (job_traits(w->request->kind)->adds) {
+        if (w->request->kind->adds) {
                 r = extend_cnf(w, reterr);
                 if (r < 0)
                         return r;
         }
-        r = run_all(w, w->request->install.expects || w->request->kind == JOB_GROW, reterr);
+        r = run_all(w, w->request->install.expects || w->request->kind == &kind_grow, reterr);
         if (r < 0)
                 return r;
-        if (w->request->kind == JOB_INSTALL) /* this step is the whole job */
+        if (w->request->kind == &kind_install) /* this step is the whole job */
                 left_to_do_report(w);
         return 0;
 }
@@ -380,7 +381,7 @@ static int left(const Work *w, int error, char **reterr) {
 int install_end_elsewhere(Work *w, const char *text, char **reterr) {
         _cleanup_free_ char *why = NULL;
 
-        if (w->request->kind != JOB_GROW || txn_recall(w->transaction, INSTALLER_COMPLETE))
+        if (w->request->kind != &kind_grow || txn_recall(w->transaction, INSTALLER_COMPLETE))
                 return txn_end(w->transaction, TXN_SUCCEEDED, text, reterr);
         (void) left(w, -EINTR, &why);
         return txn_end(w->transaction, TXN_FAILED, why, reterr);

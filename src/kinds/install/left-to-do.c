@@ -9,6 +9,7 @@
 #include "cnf-status.h"
 #include "engine/steps/steps.h"
 #include "install.h"
+#include "kinds/plans.h"
 #include "kinds/remove/remove.h"
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
@@ -58,15 +59,15 @@ static bool changed_members(Work *w) {
 
         if (txn_is_back(w->transaction))
                 return is_reverted(w) || replace_removed_dead(w);
-        if (request->kind == JOB_RESCUE)
+        if (request->kind == &kind_rescue)
                 return true;
-        if (request->kind == JOB_RESTORE)
+        if (request->kind == &kind_restore)
                 return work_old_member(w) != NULL;
-        return !w->present && (job_adds_members(request->kind) || job_traits(request->kind)->removes);
+        return !w->present && (job_adds_members(request->kind) || request->kind->removes);
 }
 
 static bool restored_backup(const Work *w) {
-        return job_traits(w->request->kind)->leaves_out && w->request->rescue.snapshot && !txn_is_back(w->transaction);
+        return w->request->kind->leaves_out && w->request->rescue.snapshot && !txn_is_back(w->transaction);
 }
 
 /* ---- cluster.cnf ---- */
@@ -152,7 +153,7 @@ static char *commands_of_request(const Work *w) {
         const Request *request = w->request;
         _cleanup_free_ char *add = NULL, *remove = NULL;
 
-        if (txn_is_back(w->transaction) || job_traits(request->kind)->leaves_out)
+        if (txn_is_back(w->transaction) || request->kind->leaves_out)
                 return NULL;
 
         if (job_adds_members(request->kind) && !work_replaces_in_place(w))
@@ -235,7 +236,7 @@ static void find_left(Work *w, Site *s, bool changed) {
 
 void left_to_do_report(Work *w) {
         bool changed = changed_members(w), back = txn_is_back(w->transaction);
-        bool edited_cnf = w->request->kind == JOB_GROW && work_was_begun(w, &step_install, 0);
+        bool edited_cnf = w->request->kind == &kind_grow && work_was_begun(w, &step_install, 0);
         bool awaits_nodes = w->request->install.expects && !back && !install_is_complete(w);
         _cleanup_(site_done) Site s = {};
         EventContext context = { .job = w->job };

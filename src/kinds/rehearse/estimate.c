@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "engine/forecast.h"
 #include "engine/steps/steps.h"
+#include "kinds/plans.h"
 #include "problems.h"
 
 /* Notes in the log. */

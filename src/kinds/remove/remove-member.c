@@ -11,6 +11,7 @@
 #include "engine/recover/undo-job.h"
 #include "engine/steps/steps.h"
 #include "engine/steps/verify.h"
+#include "kinds/plans.h"
 #include "remove.h"
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */
@@ -47,7 +48,7 @@ static int remove_member_happened(void *world, char **reterr) {
 static int remove_member_check(void *world, char **reterr) {
         Work *w = world;
 
-        return w->request->kind == JOB_REMOVE || host_is_member(work_old_member(w))
+        return w->request->kind == &kind_remove || host_is_member(work_old_member(w))
                        ? 1
                        : skip_step(reterr, "the member was already removed");
 }
@@ -98,7 +99,7 @@ static int remove_stop_check(void *world, char **reterr) {
 
         if (work_replaces_in_place(w))
                 return skip_step(reterr, "the new node is on the same host");
-        return w->request->kind == JOB_REPLACE && host_is_lost(work_old_member(w))
+        return w->request->kind == &kind_replace && host_is_lost(work_old_member(w))
                        ? skip_step(reterr, "the member is dead")
                        : 1;
 }

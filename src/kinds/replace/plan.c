@@ -13,6 +13,7 @@
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
 #include "engine/steps/steps.h"
+#include "kinds/plans.h"
 #include "kinds/remove/remove.h"
 
 /* clang-format off */
@@ -124,7 +125,7 @@ const Step step_remove_dead_early = {
 bool replace_removed_dead(Work *w) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
 
-        if (w->request->kind != JOB_REPLACE)
+        if (w->request->kind != &kind_replace)
                 return false;
         if (!work_was_begun(w, &step_remove_dead_early, 0) && !work_was_begun(w, &step_remove_dead, 0))
                 return false;

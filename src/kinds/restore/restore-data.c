@@ -11,6 +11,7 @@
 #include "basic/fs.h"
 #include "engine/hosts.h"
 #include "engine/recover/left-out.h"
+#include "kinds/plans.h"
 #include "protocol/method-files.h"
 #include "restore.h"
 
@@ -32,7 +33,7 @@ void restore_say(Work *w, const char *fmt, ...) {
 /* ---- before anything is changed ---- */
 
 static bool gets_data(const Work *w, const Host *h) {
-        return w->request->kind == JOB_RESCUE ? h->this_host : host_is_member(h);
+        return w->request->kind == &kind_rescue ? h->this_host : host_is_member(h);
 }
 
 /* All members must restore alike, so the revision is raised only if each of them can do that. */
@@ -205,7 +206,7 @@ int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
                 .cluster = cluster,
                 .token = json_get_string(note, "token"),
                 .bump = json_get_integer(note, "bump", 0),
-                .keep_used = w->request->kind == JOB_RESCUE,
+                .keep_used = w->request->kind == &kind_rescue,
         };
         return host_restore(h->client, w->job, w->step->name, &request, STAGE_TIMEOUT, reterr);
 }
@@ -214,7 +215,7 @@ int restore_act(Work *w, Host *h, const char *step, const char *action, char **r
         _cleanup_json_ json_t *left_out = left_out_addresses(w);
         const RestoreRequest request = {
                 .action = action,
-                .kind = job_traits(w->request->kind)->name,
+                .kind = w->request->kind->name,
                 .left_out = left_out,
         };
 

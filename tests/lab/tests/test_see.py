@@ -326,7 +326,8 @@ class See(LabCase):
         self.assertEqual(self.shown(f"watch {grown}", "steps", "short", expect=REFUSED)["state"], "failed")
 
         verbs = re.findall(r'(?m)^        \{ "([a-z]+)", -?\d, -?\d, verb_', (LAB.parents[1] / "src/cli/dhetcd.c").read_text())
-        verbs += re.findall(r'\.synopsis = "([a-z]+)', (LAB.parents[1] / "src/protocol/job-kind.c").read_text())
+        for traits in LAB.parents[1].glob("src/kinds/*/traits.c"):
+            verbs += re.findall(r'\.synopsis = "([a-z]+)', traits.read_text())
         self.assertGreater(len(verbs), 20)
         self.assertEqual(set(verbs) - self.verbs_shown, {"rollback", "complete"})  # test_k; no JSON
 

@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+kind_traits += files('traits.c')
+kind_sources += files(
+  'compact.c',
+  'defrag-members.c',
+  'defrag-probe.c',
+  'disarm.c',
+  'plan.c',
+)

@@ -1,0 +1,4 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+kind_traits += files('traits.c')
+kind_sources += files(
+)

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "kinds/add/traits.h"
+#include "kinds/install/traits.h"
+#include "protocol/job-kind.h"
+
+const JobKind kind_grow = {
+        .name = "grow",
+        .action = "org.dhetcd1.install",
+        .nodes_max = JOB_NODES_MAX,
+        .adds = true,
+        .options = JOB_OPTIONS(INSTALLER_OPTION, ADDITION_OPTIONS),
+        .doing = "installing and adding etcd node",
+        .noun = "installation and addition of etcd node",
+        .job_did = "installed, and added to the etcd cluster",
+        .synopsis = "grow NODE...",
+        .help = "Edit cluster.cnf, run the installer, add the nodes, run the installer again",
+};

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "plans.h"
+
+#include <assert.h>
+
+#define X(name) &plan_##name,
+static const Plan *const plans[] = { KIND_LIST };
+#undef X
+
+const Plan *plan_of(const JobKind *kind) {
+        size_t i = 0;
+
+        while (i < JOB_KINDS_COUNT && job_kinds[i] != kind)
+                i++;
+        assert(i < JOB_KINDS_COUNT);
+        return plans[i];
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "kinds/add/traits.h"
+#include "protocol/job-kind.h"
+
+const JobKind kind_rehearse = {
+        .name = "rehearse",
+        .action = "org.dhetcd1.add-node",
+        .nodes_max = JOB_NODES_MAX,
+        .adds = true,
+        .rehearses = true,
+        .queues = true,
+        .options = JOB_OPTIONS(ADDITION_OPTIONS),
+        .doing = "rehearsing the addition of etcd node",
+        .noun = "rehearsal of the addition of etcd node",
+        .job_did = "rehearsed",
+        .synopsis = "rehearse NODE...",
+        .help = "Try an addition with the site's own scripts, without changing the cluster",
+};

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "protocol/job-kind.h"
+
+const JobKind kind_remove = {
+        .name = "remove",
+        .action = "org.dhetcd1.remove-node",
+        .nodes_max = 1,
+        .removes = true,
+        .previews = true,
+        .doing = "removing etcd node",
+        .noun = "removal of etcd node",
+        .job_did = "removed from the etcd cluster",
+        .synopsis = "remove NODE",
+        .help = "Remove a member, alive or dead, from the cluster",
+};

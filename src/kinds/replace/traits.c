@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "kinds/add/traits.h"
+#include "protocol/job-kind.h"
+
+const JobKind kind_replace = {
+        .name = "replace",
+        .action = "org.dhetcd1.replace-node",
+        .nodes_max = 1,
+        .adds = true,
+        .removes = true,
+        .previews = true,
+        .options = JOB_OPTIONS(ADDITION_OPTIONS, { "old", 's', .required = true }),
+        .doing = "replacing a member by etcd node",
+        .noun = "replacement of a member by etcd node",
+        .job_did = "added to the etcd cluster in place of another member",
+        .synopsis = "replace OLD NEW",
+        .help = "Replace a member, alive or dead, with a new node",
+};
