@@ -14,23 +14,6 @@
 #include "basic/string-util.h"
 #include "kinds/kinds.h"
 
-static const char *const state_names[_JOB_STATE_MAX] = {
-        [JOB_QUEUED] = "queued",     [JOB_RUNNING] = "running",         [JOB_SUCCEEDED] = "succeeded",
-        [JOB_REFUSED] = "refused",   [JOB_ROLLED_BACK] = "rolled-back", [JOB_STUCK] = "stuck",
-        [JOB_CANCELED] = "canceled", [JOB_RESCUED] = "rescued",         [JOB_FAILED] = "failed",
-};
-
-const char *job_state_to_string(JobState s) {
-        return s >= 0 && s < _JOB_STATE_MAX ? state_names[s] : "unknown";
-}
-
-JobState job_state_from_string(const char *s) {
-        for (JobState i = 0; i < _JOB_STATE_MAX; i++)
-                if (streq(state_names[i], s))
-                        return i;
-        return _JOB_STATE_INVALID;
-}
-
 Job *job_free(Job *j) {
         if (!j)
                 return NULL;

@@ -10,23 +10,10 @@
 
 #include "basic/json-util.h"
 #include "protocol/job-kind.h"
+#include "protocol/job-record.h"
 #include "txn/txn-log.h"
 
 #define JOB_TEXT_MAX (16U * 1024U) /* of each; what is longer is cut */
-
-typedef enum JobState {
-        JOB_QUEUED,
-        JOB_RUNNING,
-        JOB_SUCCEEDED,
-        JOB_REFUSED, /* nothing was changed */
-        JOB_ROLLED_BACK,
-        JOB_FAILED, /* what it has done can neither be undone nor be finished by itself */
-        JOB_STUCK,
-        JOB_CANCELED, /* before anything was changed */
-        JOB_RESCUED,  /* it was stuck, and a rescue took its place */
-        _JOB_STATE_MAX,
-        _JOB_STATE_INVALID = -EINVAL,
-} JobState;
 
 typedef struct Job {
         char id[JOB_ID_DIGITS + 1];
@@ -54,12 +41,6 @@ typedef struct Job {
         bool gathers;      /* others that ask for a node just now may join it */
         unsigned attempts; /* transient units that this daemon started for it */
 } Job;
-
-const char *job_state_to_string(JobState s);
-JobState job_state_from_string(const char *s); /* _JOB_STATE_INVALID */
-static inline bool job_state_is_open(JobState s) {
-        return s == JOB_QUEUED || s == JOB_RUNNING;
-}
 
 int job_random_id(char ret[static JOB_ID_DIGITS + 1]);
 

@@ -4,6 +4,7 @@ protocol_sources = files(
   'host-facts.c',
   'host-requests.c',
   'job-kind.c',
+  'job-record.c',
   'method-files.c',
 )
 protocol_needs = [basic]

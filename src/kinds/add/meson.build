@@ -15,6 +15,5 @@ kind_sources += files(
   'start.c',
   'sync.c',
   'trust-new-ca.c',
-  'unpack-beside.c',
   'unpack-package.c',
 )
