@@ -210,6 +210,15 @@ int record_read_owned(const RecordType *type, const json_t *json, void *ret, cha
         return 0;
 }
 
+void record_read_members(const RecordType *type, RecordLookup lookup, const void *source, Pool **pool, void *ret) {
+        memset(ret, 0, type->size);
+        for (const Field *f = type->fields; f < type->fields + type->n_fields; f++) {
+                const json_t *value = lookup(source, key_of(f));
+
+                (void) read_field(f, json_is_null(value) ? NULL : value, pool, ret, NULL);
+        }
+}
+
 int record_load(const RecordType *type, const char *path, void *ret, char **reterr) {
         _cleanup_json_ json_t *json = NULL;
         int r;
@@ -318,6 +327,20 @@ json_t *record_write(const RecordType *type, const void *record) {
                         return NULL;
         }
         return TAKE_PTR(object);
+}
+
+json_t *record_write_member(const RecordType *type, const void *record, size_t offset, const char **ret_key) {
+        const Field *f = type->fields;
+
+        while (f->offset != offset) {
+                f++;
+                assert(f < type->fields + type->n_fields);
+        }
+
+        *ret_key = key_of(f);
+        if (is_nullable(f) && is_empty(f, (const char *) record + offset))
+                return json_null();
+        return write_value(f, record);
 }
 
 int record_save(const RecordType *type, const char *path, const void *record, char **reterr) {

@@ -75,7 +75,13 @@ int record_read_owned(const RecordType *type, const json_t *json, void *ret, cha
  * threads may write the same one. */
 json_t *record_write(const RecordType *type, const void *record);
 
-/* The same with a file, as json-file.h has it. Loading returns -ENOENT if there is none. */
+/* For a record whose members are stored one by one. The reader leaves a member empty if it cannot read its value. The
+ * writer returns the value of the member at `offset`, and its key. */
+typedef const json_t *(*RecordLookup)(const void *source, const char *key);
+void record_read_members(const RecordType *type, RecordLookup lookup, const void *source, Pool **pool, void *ret);
+json_t *record_write_member(const RecordType *type, const void *record, size_t offset, const char **ret_key);
+
+/* Read and write a record in a file, as json-file.h has it. Loading returns -ENOENT if there is none. */
 int record_load(const RecordType *type, const char *path, void *ret, char **reterr) _must_check_;
 int record_save(const RecordType *type, const char *path, const void *record, char **reterr) _must_check_;
 

@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # What programs tell each other, and what they store.
 protocol_sources = files(
+  'forecast.c',
   'host-facts.c',
   'host-requests.c',
   'job-kind.c',
+  'job-notes.c',
   'job-record.c',
   'method-files.c',
+  'roster.c',
 )
 protocol_needs = [basic]
 protocol = declare_dependency(

@@ -4,7 +4,7 @@
 import time
 import unittest
 
-from support import CONF, SUCCEEDED, FAILPOINTS, ROLLED_BACK, LabCase, address, members, states
+from support import SUCCEEDED, FAILPOINTS, ROLLED_BACK, LabCase, address, members, states
 
 NEW = "dh3"
 
@@ -59,9 +59,6 @@ class LostReplies(LabCase):
     def test_link_down_in_the_backup(self):
         """No quorum for longer than one question to etcd may take: the snapshot is taken when there is one again."""
         before, list_before = states(self.lab), members(self.lab)
-        # Else the generator is begun first, which sits out the outage while it asks the other member's host.
-        self.lab.write("dh1", CONF, "[scripts]\nWritePaths=/opt/scripts-write\n")
-        self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
         self.wait_at("run.backup.before-intent")
         try:
             job = self.dhetcd("add", "--no-block", address(3)).stdout.strip()

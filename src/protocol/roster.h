@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The hosts of a job, as they are stored. */
+
+#include "basic/record.h"
+
+typedef struct RosterHost {
+        const char *address, *hostname;
+        const char *name; /* of its member */
+        unsigned number;  /* of the node; 0: the host is no node */
+        const char *peer_url, *client_url;
+        uint64_t member_id;
+        bool member, lost, leaves;
+} RosterHost;
+DECLARE_RECORD_PART(RosterHost, roster_host);
+
+/* jobs/JOB/plan.json, on the job's host. */
+typedef struct RosterRecord {
+        Pool *pool;
+        const char *cluster_id; /* the vendor's */
+        uint64_t election_timeout_usec;
+        const json_t *baseline; /* { KEY: true }: the findings from before the job */
+        const RosterHost *hosts;
+        size_t n_hosts;
+        bool decided; /* the job goes forward, whoever recovers it */
+} RosterRecord;
+DECLARE_RECORD(RosterRecord, roster_record);
+
+/* The part of job.json that another host needs. */
+typedef struct PortableJob {
+        Pool *pool;
+        const char *job, *kind;
+        char *const *nodes;
+        const json_t *options;
+        int64_t uid; /* -1: unknown */
+        const char *user;
+        uint64_t queued_usec;
+} PortableJob;
+DECLARE_RECORD(PortableJob, portable_job);
+
+/* host/JOB/plan.json, on every host that the job has locked: with it another host can take the job over. */
+typedef struct PortablePlan {
+        Pool *pool;
+        const char *coordinator;
+        PortableJob job;
+        RosterRecord plan;
+        const char *authorities; /* PEM: what the job's etcd client trusts */
+        bool revert;             /* the job had succeeded, and is being rolled back */
+} PortablePlan;
+DECLARE_RECORD(PortablePlan, portable_plan);
