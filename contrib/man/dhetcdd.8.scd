@@ -30,11 +30,10 @@ each call, in a sandboxed transient unit:
 	One of the vendor's scripts, started by a call. *dhetcd-steps*(7) says what the scripts can write, and how files are
 	replaced. If systemd cannot set up the unit's mounts, the script is not run.
 
-*dhetcd-survey-*_PID_*.service*, *dhetcd-survey-*_JOB_*-*_PID_*.service*
+*dhetcd-survey-*_PID_*.service*
 	Tries the client folders and the peer ports for the checks of *dhetcd-doctor*(1), in a sandbox that can write none of the
 	host's files. Each client folder is read and tried as its owner, and the peer ports as the user _etcd_. On a new node it
-	listens on both ports of etcd for up to 7 seconds during the preflight. After the checks before a promotion, the unit stays
-	up to 15 seconds for the job's next checks, and listens on a socket in its runtime directory, which only root can enter.
+	listens on both ports of etcd for up to 7 seconds during the preflight.
 
 *dhetcd-users-*_PID_*.service*, *dhetcd-users-private-*_PID_*.service*
 	Read DH_ADMIN_USER from the vendor's _dh_users_, as a user who owns nothing. The second unit runs only if the first could

@@ -14,6 +14,7 @@ basic_sources = files(
   'replaceable.c',
   'string-util.c',
   'text-diff.c',
+  'threads.c',
   'time-of-day.c',
   'unix-socket.c',
   'untrusted-path.c',
@@ -25,6 +26,6 @@ endif
 basic = declare_dependency(
   link_with : static_library('basic', basic_sources,
     include_directories : src_inc,
-    dependencies : [libsystemd, libcrypto, jansson, inih]),
+    dependencies : [libsystemd, libcrypto, jansson, inih, dependency('threads')]),
   include_directories : src_inc,
-  dependencies : [libsystemd, libcrypto, jansson, inih])
+  dependencies : [libsystemd, libcrypto, jansson, inih, dependency('threads')])

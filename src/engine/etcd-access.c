@@ -182,28 +182,6 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, char **r
 
 /* ---- the root client ---- */
 
-int root_client_endpoints(char ***ret, char **reterr) {
-        static const char path[] = DH_ROOT_CLIENT_DIR "/endpoints";
-        _cleanup_free_ char *text = NULL, *why = NULL;
-        _cleanup_strv_ char **endpoints = NULL;
-        int r;
-
-        r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
-        if (r < 0)
-                return fail(
-                        reterr, r,
-                        "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
-                        "node with an etcd member",
-                        error_text(why, r));
-        r = endpoints_split(text, &endpoints);
-        if (r < 0)
-                return r;
-        if (!endpoints)
-                return fail(reterr, -EBADMSG, "%s names no endpoint https://HOST:PORT", path);
-        *ret = TAKE_PTR(endpoints);
-        return 0;
-}
-
 static int read_client_file(const char *name, char **ret, char **reterr) {
         _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, name), *text = NULL, *why = NULL;
         int r;

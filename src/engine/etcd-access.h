@@ -30,6 +30,3 @@ int work_open_etcd(Work *w, char **reterr) _must_check_;
 int work_set_voters(Work *w) _must_check_;
 /* Accepts whichever member answers at a member's URL: restored members have new IDs. */
 int work_unpin_members(Work *w) _must_check_;
-
-/* Reads the client URLs that this host's root client has, one at least. */
-int root_client_endpoints(char ***ret, char **reterr) _must_check_;

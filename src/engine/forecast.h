@@ -21,6 +21,3 @@ unsigned forecast_seconds(Work *w, const Step *step);
 
 /* Whether the job is a replacement whose dead member has to leave before the restarts, to save the quorum. */
 bool forecast_removes_dead_early(const Work *w);
-
-/* Appends to `list` what is known to go wrong with this version of etcd, as sentences. */
-void forecast_hazards(const char *version, json_t *list);

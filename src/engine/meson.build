@@ -3,6 +3,7 @@
 engine_sources = files(
   'etcd-access.c',
   'forecast.c',
+  'gather.c',
   'hosts.c',
   'judge.c',
   'plan.c',

@@ -5,8 +5,9 @@
 #include "basic/error.h"
 #include "engine/steps/steps.h"
 #include "forecast.h"
+#include "gather.h"
 #include "inspect/checks/check.h"
-#include "inspect/gather.h"
+#include "inspect/hazards.h"
 #include "kinds/plans.h"
 #include "resolve.h"
 
@@ -36,7 +37,7 @@ static void warn_of_version(Work *w, const json_t *cluster) {
 
         json_array_foreach (json_object_get(cluster, "members"), i, row)
                 if (json_get_string(row, "version")) /* all have the same minor version, says the preflight */
-                        return forecast_hazards(json_get_string(row, "version"), w->reporter.warnings);
+                        return version_hazards(json_get_string(row, "version"), w->reporter.warnings);
 }
 
 /* Only the hosts themselves can tell whether two members are really apart. */

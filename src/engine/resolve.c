@@ -7,7 +7,7 @@
 
 #include "basic/error.h"
 #include "basic/node-name.h"
-#include "inspect/gather.h"
+#include "gather.h"
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
 

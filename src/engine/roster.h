@@ -6,19 +6,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "inspect/host-role.h"
 #include "remote/host-client.h"
 #include "txn/step.h"
 
 typedef struct Work Work;
-
-typedef enum HostRole {
-        ROLE_BYSTANDER, /* not a member, before or after the job */
-        ROLE_MEMBER,    /* it had a vote before the job, and keeps it */
-        ROLE_LEAVING,   /* the member that the job takes out, as long as it is alive and votes */
-        ROLE_LEFT,      /* the same once it is removed, or if it is dead or has no vote */
-        ROLE_JOINING,   /* a node that the job adds */
-        ROLE_JOINED,    /* the same with a vote, according to the newest member list */
-} HostRole;
 
 typedef enum HostReach {
         REACH_ANSWERS,
@@ -44,6 +36,7 @@ typedef struct Host {
         HostReach reach;
         HostHold hold;
         bool diverged;                /* its member's data differs from that of the majority */
+        bool member_down;             /* its member gave no answer, and the job does not ask it again */
         bool spared;                  /* the job restarts members, but not this one */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */

@@ -2,8 +2,6 @@
 
 #include "work.h"
 
-#include <poll.h>
-
 #include "basic/error.h"
 #include "basic/json-file.h"
 #include "disk/backup/backup-file.h"
@@ -135,23 +133,8 @@ char *work_package_path(const Work *w) {
         return format("%s/package.tgz", w->dir);
 }
 
-/* What cannot be canceled any more must not hold up the shutdown of this host either. */
-static bool gives_way(const Work *w) {
-        return w->cancel_fd < 0 && host_goes_down();
-}
-
 int work_sleep(Work *w, uint64_t usec) {
-        struct pollfd p = { .fd = w->cancel_fd, .events = POLLIN };
-        int r;
-
-        if (gives_way(w))
-                return -ESHUTDOWN;
-        r = poll(&p, w->cancel_fd >= 0 ? 1 : 0, (int) (usec / USEC_PER_MSEC));
-        if (r < 0 && errno != EINTR)
-                return -errno;
-        if (r > 0)
-                return -ECANCELED;
-        return gives_way(w) ? -ESHUTDOWN : 0;
+        return sleep_or_cancel(w->cancel_fd, usec);
 }
 
 void work_no_cancel(void *world) {

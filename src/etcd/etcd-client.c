@@ -161,3 +161,8 @@ bool etcd_text_ok(const char *s, size_t max) {
 int etcd_malformed(const char *endpoint, const char *method, const char *what, char **reterr) {
         return fail(reterr, -EPROTO, "%s at %s: the answer has %s", grpc_method_name(method), endpoint, what);
 }
+
+bool etcd_error_is_transient(int error) {
+        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ECONNRESET ||
+               error == -ETIMEDOUT || error == -EHOSTDOWN;
+}

@@ -163,3 +163,6 @@ int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret
 /* Asks a peer URL for its version with a request of several full-sized packets. Returns 0 if the member answers, which
  * shows that the path carries such packets and that each side accepts the other's certificate. */
 int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, char **reterr) _must_check_;
+
+/* Returns whether the error may be transient: no leader, no connection, or a timeout. */
+bool etcd_error_is_transient(int error);

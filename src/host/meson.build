@@ -13,7 +13,6 @@ host_sources = files(
   'stage.c',
   'standby.c',
   'stop.c',
-  'survey-again.c',
   'unit-files.c',
   'writable.c',
   'certificates/key-pair.c',

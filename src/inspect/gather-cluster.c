@@ -7,45 +7,20 @@
 #include <assert.h>
 
 #include "basic/error.h"
+#include "deephaven/clients/endpoints.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/lock-file.h"
-#include "engine/cluster/cluster.h"
-#include "engine/cluster/quorum.h"
-
-#define PROBE_TIMEOUT (4 * USEC_PER_SEC) /* somebody waits at a terminal, and endpoints are asked one after another */
+#include "protocol/job-kind.h"
 
 /* A member without a leader answers at once, or waits for a login that it cannot serve. */
 #define LEADERLESS_TIMEOUT (2 * USEC_PER_SEC)
 
-static uint64_t timeout_of(const Work *w) {
-        return w->transaction ? ETCD_TIMEOUT : PROBE_TIMEOUT;
-}
-
-static uint64_t timeout_after(const Work *w, MemberSign sign) {
-        return sign == SIGN_NO_LEADER ? LEADERLESS_TIMEOUT : timeout_of(w);
+static uint64_t timeout_after(const Inspector *in, MemberSign sign) {
+        return sign == SIGN_NO_LEADER ? LEADERLESS_TIMEOUT : in->timeout;
 }
 
 static bool is_fatal(int error) {
         return error == -ECANCELED || error == -ENOMEM;
-}
-
-int view_open(Work *w, HostFacts *ret_own, char **reterr) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
-        int r;
-
-        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
-        if (r < 0)
-                return r;
-
-        r = host_describe(own, CALL_TIMEOUT, ret_own, reterr);
-        if (r < 0 || w->etcd)
-                return r;
-
-        r = work_seed_trust(w, ret_own, reterr);
-        if (r < 0)
-                return r;
-
-        return work_open_etcd(w, reterr);
 }
 
 /* ---- the member list ---- */
@@ -168,13 +143,13 @@ static void note_list_error(ViewCluster *c, int error, const char *why) {
 }
 
 /* Asks one endpoint. Returns 1 if the view has its list then, else 0. */
-static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t cluster_id, uint64_t timeout,
+static int try_list(const Inspector *in, const char *endpoint, ListSource source, uint64_t cluster_id, uint64_t timeout,
                     ViewCluster *c) {
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = etcd_member_list(w->etcd, endpoint, source == LIST_OF_QUORUM, timeout, &list, &why);
+        r = etcd_member_list(in->etcd, endpoint, source == LIST_OF_QUORUM, timeout, &list, &why);
         if (is_fatal(r))
                 return r;
         if (r < 0) {
@@ -199,14 +174,14 @@ static int try_list(Work *w, const char *endpoint, ListSource source, uint64_t c
 
 /* Asks the endpoints for a quorum's list. With `ret_alive` those are passed over whose metrics show that they have
  * none, and those that answer are returned. */
-static int find_list_of_quorum(Work *w, char *const *endpoints, uint64_t cluster_id, ViewCluster *c,
+static int find_list_of_quorum(const Inspector *in, char *const *endpoints, uint64_t cluster_id, ViewCluster *c,
                                char ***ret_alive) {
         STRV_FOREACH (url, endpoints) {
                 _cleanup_free_ char *why = NULL;
                 MemberSign sign = SIGN_UNKNOWN;
                 int r;
 
-                r = ret_alive ? quorum_read_sign(w, *url, &sign, &why) : 0;
+                r = ret_alive ? inspect_sign(in, *url, &sign, &why) : 0;
                 if (is_fatal(r))
                         return r;
                 if (r < 0) {
@@ -221,7 +196,7 @@ static int find_list_of_quorum(Work *w, char *const *endpoints, uint64_t cluster
                         continue;
                 }
 
-                r = try_list(w, *url, LIST_OF_QUORUM, cluster_id, timeout_of(w), c);
+                r = try_list(in, *url, LIST_OF_QUORUM, cluster_id, in->timeout, c);
                 if (r != 0)
                         return r;
                 if (c->error_code == -EACCES) /* every member would refuse the password */
@@ -230,13 +205,13 @@ static int find_list_of_quorum(Work *w, char *const *endpoints, uint64_t cluster
         return 0;
 }
 
-static int find_list(Work *w, const HostFacts *own, bool need_quorum, ViewCluster *c) {
+static int find_list(const Inspector *in, const HostFacts *own, bool need_quorum, ViewCluster *c) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *first = own_endpoint(own);
         _cleanup_strv_ char **order = NULL, **alive = NULL;
         int r;
 
-        r = first ? etcd_status(w->etcd, first, need_quorum ? timeout_of(w) : PROBE_TIMEOUT, &status, NULL) : -ENOENT;
+        r = first ? etcd_status(in->etcd, first, need_quorum ? in->timeout : PROBE_TIMEOUT, &status, NULL) : -ENOENT;
         if (is_fatal(r))
                 return r;
         if (r >= 0 && !status.learner && strv_append(&order, first) < 0)
@@ -245,23 +220,23 @@ static int find_list(Work *w, const HostFacts *own, bool need_quorum, ViewCluste
                 if (!strv_contains(order, *url) && strv_append(&order, *url) < 0)
                         return -ENOMEM;
 
-        r = find_list_of_quorum(w, order, status.cluster_id, c, need_quorum ? NULL : &alive);
+        r = find_list_of_quorum(in, order, status.cluster_id, c, need_quorum ? NULL : &alive);
         if (r != 0)
                 return r;
 
         STRV_FOREACH (url, alive) {
-                r = try_list(w, *url, LIST_OF_ONE_MEMBER, status.cluster_id, PROBE_TIMEOUT, c);
+                r = try_list(in, *url, LIST_OF_ONE_MEMBER, status.cluster_id, PROBE_TIMEOUT, c);
                 if (r != 0)
                         return r;
         }
         return 0;
 }
 
-int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, char **reterr) {
+int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quorum, View *v, char **reterr) {
         ViewCluster *c = &v->cluster;
         int r;
 
-        assert(w->etcd);
+        assert(in->etcd);
 
         view_cluster_done(c);
         v->now = now_real();
@@ -269,17 +244,16 @@ int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, 
         if (r < 0)
                 return r;
 
-        r = etcd_client_set_voters(w->etcd, c->endpoints);
+        r = etcd_client_set_voters(in->etcd, c->endpoints);
         if (r < 0)
                 return r;
 
-        r = find_list(w, own, need_quorum, c);
+        r = find_list(in, own, need_quorum, c);
         if (r < 0)
                 return r;
-        if (c->source == LIST_OF_QUORUM) {
+        if (c->source == LIST_OF_QUORUM)
                 free(TAKE_PTR(c->error));
-                w->roster.etcd_cluster_id = c->list->cluster_id;
-        } else if (need_quorum)
+        else if (need_quorum)
                 return fail(reterr, c->error_code, "the cluster does not answer: %s; see: dhetcd doctor",
                             error_text(c->error, c->error_code));
 
@@ -308,7 +282,7 @@ static MemberHealth health_of(const ViewCluster *c, const ViewMember *m) {
 }
 
 /* The lag counts against the members that were asked before this one: their entries it must have by now. */
-int view_query_member(Work *w, View *v, ViewMember *m) {
+int inspect_member(const Inspector *in, View *v, ViewMember *m) {
         uint64_t index = newest_index(v);
         int r;
 
@@ -322,18 +296,18 @@ int view_query_member(Work *w, View *v, ViewMember *m) {
         m->health = MEMBER_NO_ANSWER;
 
         if (v->cluster.source != LIST_OF_QUORUM) {
-                r = quorum_ask_member(w, m, /* try_peer_port= */ true);
+                r = inspect_liveness(in, m, /* try_peer_port= */ true);
                 if (r <= 0)
                         return r;
         }
 
-        r = etcd_status(w->etcd, m->endpoint, timeout_after(w, m->sign), &m->status, &m->error);
+        r = etcd_status(in->etcd, m->endpoint, timeout_after(in, m->sign), &m->status, &m->error);
         if (is_fatal(r))
                 return r;
         if (v->cluster.source == LIST_OF_QUORUM)
-                m->silent = r < 0 && r != -EHOSTDOWN && cluster_may_pass(r);
+                m->silent = r < 0 && r != -EHOSTDOWN && etcd_error_is_transient(r);
         if (r < 0) {
-                if (m->sign != SIGN_UNKNOWN && cluster_may_pass(r))
+                if (m->sign != SIGN_UNKNOWN && etcd_error_is_transient(r))
                         (void) fail(&m->error, r, "it is running, but its status needs a login, which needs a quorum");
                 else
                         m->sign = SIGN_UNKNOWN;
@@ -354,18 +328,15 @@ int view_query_member(Work *w, View *v, ViewMember *m) {
 }
 
 /* A member that was asked before those with newer entries is asked again, so that its lag is known. */
-static int query_members(Work *w, View *v) {
+static int query_members(const Inspector *in, View *v) {
         uint64_t index;
         int r;
 
         FOREACH_VIEW_MEMBER (m, v) {
-                const Host *planned = work_find_member(w, m->id);
+                if (m->skipped)
+                        continue;
 
-                if (planned && host_is_lost(planned) &&
-                    (host_leaves(planned) || streq(w->request->kind->name, "backup")))
-                        continue; /* the job goes on without it */
-
-                r = view_query_member(w, v, m);
+                r = inspect_member(in, v, m);
                 if (r < 0)
                         return r;
         }
@@ -375,7 +346,7 @@ static int query_members(Work *w, View *v) {
                 if (!member_answers(m) || m->status.raft_applied_index + m->lag >= index)
                         continue;
 
-                r = view_query_member(w, v, m);
+                r = inspect_member(in, v, m);
                 if (r < 0)
                         return r;
         }
@@ -383,7 +354,7 @@ static int query_members(Work *w, View *v) {
 }
 
 /* It comes after the status of all: each question about alarms is a raft entry, and would appear as lag. */
-static int query_alarms(Work *w, View *v) {
+static int query_alarms(const Inspector *in, View *v) {
         FOREACH_VIEW_MEMBER (m, v) {
                 int r;
 
@@ -391,7 +362,7 @@ static int query_alarms(Work *w, View *v) {
                         continue;
 
                 v->cluster.revision = m->status.revision;
-                r = etcd_alarms(w->etcd, m->endpoint, timeout_of(w), &v->cluster.alarms, NULL);
+                r = etcd_alarms(in->etcd, m->endpoint, in->timeout, &v->cluster.alarms, NULL);
                 if (r >= 0)
                         return 0;
                 if (is_fatal(r))
@@ -408,7 +379,7 @@ static bool is_url_of_member(const EtcdMembers *list, const char *url) {
 }
 
 /* After a rescue or a restore the members that were left out may run again, as a cluster of their own. */
-static int find_strangers(Work *w, ViewCluster *c) {
+static int find_strangers(const Inspector *in, ViewCluster *c) {
         c->strangers = calloc(strv_length(c->endpoints) + 1, sizeof(ViewStranger));
         if (!c->strangers)
                 return -ENOMEM;
@@ -421,7 +392,7 @@ static int find_strangers(Work *w, ViewCluster *c) {
                 if (is_url_of_member(c->list, *url))
                         continue;
 
-                r = etcd_status(w->etcd, *url, PROBE_TIMEOUT, &status, NULL);
+                r = etcd_status(in->etcd, *url, PROBE_TIMEOUT, &status, NULL);
                 if (is_fatal(r))
                         return r;
                 if (r < 0 ||
@@ -436,21 +407,21 @@ static int find_strangers(Work *w, ViewCluster *c) {
         return 0;
 }
 
-int view_query_members(Work *w, View *v) {
+int inspect_members(const Inspector *in, View *v) {
         int r;
 
-        r = query_members(w, v);
+        r = query_members(in, v);
         if (r < 0)
                 return r;
 
-        r = query_alarms(w, v);
+        r = query_alarms(in, v);
         if (r < 0)
                 return r;
 
-        return v->cluster.list ? find_strangers(w, &v->cluster) : 0;
+        return v->cluster.list ? find_strangers(in, &v->cluster) : 0;
 }
 
-int view_query_metrics(Work *w, View *v) {
+int inspect_metrics(const Inspector *in, View *v) {
         FOREACH_VIEW_MEMBER (m, v) {
                 int r;
 
@@ -458,7 +429,7 @@ int view_query_metrics(Work *w, View *v) {
                         continue;
 
                 /* A member may serve its metrics on another port. An alarm then shows a full database. */
-                r = etcd_metrics(w->etcd, m->endpoint, timeout_of(w), &m->metrics, NULL);
+                r = etcd_metrics(in->etcd, m->endpoint, in->timeout, &m->metrics, NULL);
                 if (is_fatal(r))
                         return r;
                 m->has_metrics = r >= 0;
@@ -466,34 +437,11 @@ int view_query_metrics(Work *w, View *v) {
         return 0;
 }
 
-int view_gather_members(Work *w, View *v, char **reterr) {
-        int r;
+int view_take_list(View *v, EtcdMembers *list) {
+        assert(!v->cluster.list);
 
-        view_cluster_done(&v->cluster);
-        v->now = now_real();
-        r = cluster_members(w, &v->cluster.list, reterr);
-        if (r < 0)
-                return r;
+        v->cluster.list = list;
         v->cluster.source = LIST_OF_QUORUM;
         v->cluster.id_is_own = true;
-
-        r = add_listed_members(&v->cluster);
-        if (r < 0)
-                return r;
-
-        return view_query_members(w, v);
-}
-
-int view_gather_cluster(Work *w, const HostFacts *own, View *v, char **reterr) {
-        int r;
-
-        r = view_list_members(w, own, /* need_quorum= */ false, v, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_query_members(w, v);
-        if (r < 0)
-                return r;
-
-        return view_query_metrics(w, v);
+        return add_listed_members(&v->cluster);
 }

@@ -5,6 +5,7 @@
 #include "gather.h"
 
 #include "basic/error.h"
+#include "systemd/host-state.h"
 
 #define ROUNDS 4U
 #define HASH_BYTES_PER_SEC (20U << 20) /* what a slow disk still reads */
@@ -22,12 +23,12 @@ typedef struct Round {
         size_t n;
 } Round;
 
-static int find_newest_revision(Work *w, Round *round, char **reterr) {
+static int find_newest_revision(const Inspector *in, Round *round, char **reterr) {
         for (size_t i = 0; i < round->n; i++) {
                 _cleanup_(etcd_status_done) EtcdStatus status = {};
                 int r;
 
-                r = etcd_status(w->etcd, round->voters[i].member->endpoint, ETCD_TIMEOUT, &status, reterr);
+                r = etcd_status(in->etcd, round->voters[i].member->endpoint, ETCD_TIMEOUT, &status, reterr);
                 if (r < 0)
                         return r;
 
@@ -41,14 +42,14 @@ static int find_newest_revision(Work *w, Round *round, char **reterr) {
 
 /* Waits until the voter has the revision. etcd counts an entry as applied a moment before its revision shows, so only a
  * lack that lasts is one. */
-static int wait_for_revision(Work *w, const Round *round, Hashed *voter, char **reterr) {
+static int wait_for_revision(const Inspector *in, const Round *round, Hashed *voter, char **reterr) {
         uint64_t deadline = now_boot() + 2 * USEC_PER_SEC;
 
         for (;;) {
                 _cleanup_(etcd_status_done) EtcdStatus status = {};
                 int r;
 
-                r = etcd_status(w->etcd, voter->member->endpoint, ETCD_TIMEOUT, &status, reterr);
+                r = etcd_status(in->etcd, voter->member->endpoint, ETCD_TIMEOUT, &status, reterr);
                 if (r < 0)
                         return r;
                 if (status.revision >= round->revision)
@@ -61,7 +62,7 @@ static int wait_for_revision(Work *w, const Round *round, Hashed *voter, char **
                         return 0;
                 }
 
-                r = work_sleep(w, POLL_INTERVAL / 10);
+                r = sleep_or_cancel(in->cancel_fd, POLL_INTERVAL / 10);
                 if (r < 0)
                         return r;
         }
@@ -71,7 +72,7 @@ uint64_t hash_timeout(uint64_t db_size) {
         return ETCD_TIMEOUT + db_size / HASH_BYTES_PER_SEC * USEC_PER_SEC;
 }
 
-static int hash_voters(Work *w, const View *v, Round *round, char **reterr) {
+static int hash_voters(const Inspector *in, const View *v, Round *round, char **reterr) {
         uint64_t timeout = hash_timeout(view_db_size(v));
         const EtcdHash *first = NULL;
 
@@ -79,13 +80,13 @@ static int hash_voters(Work *w, const View *v, Round *round, char **reterr) {
                 int r;
 
                 voter->lacks = false;
-                r = round->revision > 0 ? wait_for_revision(w, round, voter, reterr) : 0;
+                r = round->revision > 0 ? wait_for_revision(in, round, voter, reterr) : 0;
                 if (r < 0)
                         return r;
                 if (voter->lacks)
                         continue;
 
-                r = etcd_hash_kv(w->etcd, voter->member->endpoint, round->revision, timeout, &voter->hash, reterr);
+                r = etcd_hash_kv(in->etcd, voter->member->endpoint, round->revision, timeout, &voter->hash, reterr);
                 if (r < 0)
                         return r;
 
@@ -110,7 +111,7 @@ static size_t count_agreeing(const Round *round, const Hashed *voter) {
         return n;
 }
 
-static void judge_voters(Work *w, const Round *round) {
+static void judge_voters(const Round *round) {
         const Hashed *majority = NULL;
 
         for (size_t i = 0; i < round->n; i++)
@@ -118,39 +119,35 @@ static void judge_voters(Work *w, const Round *round) {
                         majority = round->voters + i;
 
         for (const Hashed *voter = round->voters; voter < round->voters + round->n; voter++) {
-                Host *h = work_find_member(w, voter->member->id);
-
                 if (!majority)
                         voter->member->data = DATA_DISPUTED;
                 else
                         voter->member->data = agree(voter, majority) ? DATA_AGREES : DATA_DIFFERS;
-                if (h)
-                        h->diverged = voter->member->data == DATA_DIFFERS;
         }
 }
 
 /* etcd refuses to hash at the revision to which it has compacted, which on an idle cluster is the newest. So every
  * other round names no revision. */
-static int run_round(Work *w, View *v, unsigned number, Round *round, char **reterr) {
+static int run_round(const Inspector *in, View *v, unsigned number, Round *round, char **reterr) {
         int r;
 
         round->revision = 0;
         if (number % 2 == 0) {
-                r = find_newest_revision(w, round, reterr);
+                r = find_newest_revision(in, round, reterr);
                 if (r < 0)
                         return r;
         }
 
-        r = hash_voters(w, v, round, reterr);
+        r = hash_voters(in, v, round, reterr);
         if (r < 0)
                 return r;
 
         v->cluster.data_revision = round->revision ?: round->voters[0].hash.revision;
-        judge_voters(w, round);
+        judge_voters(round);
         return 0;
 }
 
-int view_compare_data(Work *w, View *v) {
+int inspect_data(const Inspector *in, View *v) {
         _cleanup_free_ Hashed *voters = calloc(v->cluster.n_members + 1, sizeof(Hashed));
         Round round = { .voters = voters };
 
@@ -168,7 +165,7 @@ int view_compare_data(Work *w, View *v) {
                 int r;
 
                 free(TAKE_PTR(v->cluster.data_error));
-                r = run_round(w, v, number, &round, &why);
+                r = run_round(in, v, number, &round, &why);
                 if (r >= 0 || r == -ECANCELED || r == -ENOMEM)
                         return r;
 
@@ -178,7 +175,7 @@ int view_compare_data(Work *w, View *v) {
                 if (r == -ETIMEDOUT)
                         break;
 
-                r = work_sleep(w, number * POLL_INTERVAL);
+                r = sleep_or_cancel(in->cancel_fd, number * POLL_INTERVAL);
                 if (r < 0)
                         return r;
         }

@@ -5,15 +5,15 @@
 #include "gather.h"
 
 #include "basic/error.h"
+#include "basic/threads.h"
 #include "deephaven/yaml/config-yaml.h"
-#include "engine/cluster/quorum.h"
-#include "engine/hosts.h"
-
-#define EXAMINED_HOSTS_MAX 32U
 
 typedef struct Query {
-        View *view;
+        const InspectedHost *asked;
+        ViewHost *host;
         HostDetail detail;
+        bool admin_user;
+        int result;
 } Query;
 
 static int add_view_host(View *v, const char *address, ViewHost **ret) {
@@ -43,14 +43,18 @@ int view_add_own_facts(View *v, const HostFacts *own) {
 }
 
 /* The vendor's scripts run here and on the new nodes. Other members are asked only if this host is not one. */
-static bool needs_admin_user(const Work *w, const Host *h, HostDetail detail) {
+static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail) {
+        const ViewHost *own = view_this_host(v);
+
         if (detail != DETAIL_ADMIN)
                 return detail == DETAIL_EXAMINE;
+        if (h->this_host || h->role == ROLE_JOINING || h->role == ROLE_JOINED)
+                return true;
 
-        return h->this_host || h->joins > 0 || !host_is_member(work_this_host(w));
+        return !own || (own->role != ROLE_MEMBER && own->role != ROLE_LEAVING);
 }
 
-static int query_facts(Host *h, HostDetail detail, HostFacts *ret, char **reterr) {
+static int query_facts(const InspectedHost *h, HostDetail detail, HostFacts *ret, char **reterr) {
         json_t *answer;
         int r;
 
@@ -65,9 +69,9 @@ static int query_facts(Host *h, HostDetail detail, HostFacts *ret, char **reterr
         return 0;
 }
 
-static int query_host(Work *w, Host *h, void *userdata, char **reterr) {
-        const Query *query = userdata;
-        ViewHost *host = view_host(query->view, h->address);
+static int query_host(const Query *query) {
+        const InspectedHost *h = query->asked;
+        ViewHost *host = query->host;
         int r;
 
         if (host->facts.answer || host->error)
@@ -83,9 +87,9 @@ static int query_host(Work *w, Host *h, void *userdata, char **reterr) {
         }
 
         host->clock_skew = host->facts.time_usec - (int64_t) now_real();
-        host_facts_done(&h->facts);
-        host_facts_read(json_incref(host->facts.answer), &h->facts);
-        if (!needs_admin_user(w, h, query->detail))
+        host_facts_done(h->facts);
+        host_facts_read(json_incref(host->facts.answer), h->facts);
+        if (!query->admin_user)
                 return 0;
 
         r = host_admin_user(h->client, CALL_TIMEOUT, &host->admin, &host->admin_error);
@@ -96,10 +100,21 @@ static int query_host(Work *w, Host *h, void *userdata, char **reterr) {
         return 0;
 }
 
-int view_gather_hosts(Work *w, HostDetail detail, View *v) {
-        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+static void run_query(void *item) {
+        Query *query = item;
+
+        query->result = query_host(query);
+}
+
+int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
+        _cleanup_free_ Query *queries = calloc(hosts->n_items + 1, sizeof(Query));
+        int r;
+
+        if (!queries)
+                return -ENOMEM;
+
+        FOREACH_ITEM (h, hosts, items) {
                 ViewHost *host;
-                int r;
 
                 if (view_host(v, h->address))
                         continue;
@@ -110,152 +125,91 @@ int view_gather_hosts(Work *w, HostDetail detail, View *v) {
                 host->this_host = h->this_host;
                 host->role = h->role;
         }
-        return query_hosts(w, query_host, &(Query){ v, detail });
+
+        for (size_t i = 0; i < hosts->n_items; i++) {
+                ViewHost *host = view_host(v, hosts->items[i].address);
+
+                queries[i] = (Query){
+                        .asked = hosts->items + i,
+                        .host = host,
+                        .detail = detail,
+                        .admin_user = needs_admin_user(v, host, detail),
+                };
+        }
+        run_in_parallel(run_query, queries, hosts->n_items, sizeof(Query));
+
+        for (size_t i = 0; i < hosts->n_items; i++)
+                if (queries[i].result < 0)
+                        return queries[i].result;
+        return 0;
 }
 
-/* ---- for the doctor ---- */
+/* ---- the hosts of an installation ---- */
 
-static int add_examined_host(Work *w, const char *address) {
-        Host *h;
-
-        if (!address || address_check(address) < 0 || w->roster.n_hosts >= EXAMINED_HOSTS_MAX ||
-            work_find_host(w, address))
+static int add_address(char ***list, const char *address) {
+        if (!address || address_check(address) < 0)
                 return 0;
 
-        return work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h);
+        return strv_append(list, address);
 }
 
-static int add_host_of_url(Work *w, const char *url) {
-        char address[ADDRESS_MAX];
-        uint16_t port;
-
-        if (!url || address_from_url(url, address, &port) < 0)
-                return 0;
-
-        return add_examined_host(w, address);
-}
-
-static int add_configured_hosts(Work *w, const HostFacts *own) {
+int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+        int r;
 
-        if (!own->config.initial_cluster || cluster_entries_parse(own->config.initial_cluster, &entries, NULL) < 0)
+        FOREACH_VIEW_MEMBER (m, v) {
+                r = add_address(addresses, member_address(m));
+                if (r < 0)
+                        return r;
+        }
+        if (v->cluster.source == LIST_OF_QUORUM || !own->config.initial_cluster ||
+            cluster_entries_parse(own->config.initial_cluster, &entries, NULL) < 0)
                 return 0;
 
         for (size_t i = 0; i < entries->n; i++) {
-                int r = add_host_of_url(w, entries->items[i].peer_url);
+                char address[ADDRESS_MAX];
+                uint16_t port;
 
+                if (address_from_url(entries->items[i].peer_url, address, &port) < 0)
+                        continue;
+
+                r = add_address(addresses, address);
                 if (r < 0)
                         return r;
         }
         return 0;
 }
 
-static int add_own_host(Work *w, const HostFacts *own, char **reterr) {
-        char address[ADDRESS_MAX];
-        uint16_t port;
-        Host *h;
-
-        if (work_this_host(w))
-                return 0;
-        if (address_from_url(own->config.initial_advertise_peer_urls ?: "", address, &port) >= 0 &&
-            address_is_local(address) > 0)
-                return work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h);
-
-        return work_add_this_host(w, own, &h, reterr);
-}
-
-static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, char **reterr) {
-        int r;
-
-        FOREACH_VIEW_MEMBER (m, v) {
-                r = add_examined_host(w, member_address(m));
-                if (r < 0)
-                        return r;
-        }
-        if (v->cluster.source != LIST_OF_QUORUM) {
-                r = add_configured_hosts(w, own);
-                if (r < 0)
-                        return r;
-        }
-        return add_own_host(w, own, reterr);
-}
-
 /* A member that a rescue or a restore has left out matters only while its etcd runs. */
-static int add_left_out_hosts(Work *w, const ViewHost *h, char ***tried) {
-        for (size_t i = 0; w->etcd && i < json_array_size(h->facts.origin.left_out) && i < EXAMINED_HOSTS_MAX; i++) {
+static int add_left_out_hosts(const Inspector *in, const View *v, const ViewHost *h, char ***tried, char ***addresses) {
+        for (size_t i = 0; in->etcd && i < json_array_size(h->facts.origin.left_out) && i < EXAMINED_HOSTS_MAX; i++) {
                 const char *address = json_string_value(json_array_get(h->facts.origin.left_out, i));
                 _cleanup_free_ char *peer_url = NULL;
-                int r;
 
-                if (!address || address_check(address) < 0 || work_find_host(w, address) ||
-                    strv_contains(*tried, address))
+                if (!address || address_check(address) < 0 || view_host(v, address) || strv_contains(*tried, address))
                         continue;
+
                 peer_url = address_url(address, DH_ETCD_PEER_PORT);
                 if (!peer_url || strv_append(tried, address) < 0)
                         return -ENOMEM;
 
-                r = quorum_peer_answers(w, peer_url) ? add_examined_host(w, address) : 0;
-                if (r < 0)
-                        return r;
+                if (inspect_peer_answers(in, peer_url) && strv_append(addresses, address) < 0)
+                        return -ENOMEM;
         }
         return 0;
 }
 
-/* The roster grows by the hosts whose jobs hold the locks that are found, and by members that were left out. */
-static int examine_hosts(Work *w, View *v) {
-        _cleanup_strv_ char **tried = NULL;
-        size_t asked;
-
-        do {
+int inspect_related_hosts(const Inspector *in, const View *v, char ***tried, char ***addresses) {
+        FOREACH_VIEW_HOST (h, v) {
                 int r;
 
-                asked = w->roster.n_hosts;
-                r = view_gather_hosts(w, DETAIL_EXAMINE, v);
+                r = add_address(addresses, h->facts.lock.coordinator);
                 if (r < 0)
                         return r;
 
-                FOREACH_VIEW_HOST (h, v) {
-                        r = add_examined_host(w, h->facts.lock.coordinator);
-                        if (r < 0)
-                                return r;
-                        r = add_left_out_hosts(w, h, &tried);
-                        if (r < 0)
-                                return r;
-                }
-        } while (w->roster.n_hosts > asked);
-        return 0;
-}
-
-/* A host that cannot ask etcd at all is examined all the same. */
-static int examine_cluster(Work *w, HostFacts *own, View *v, char **reterr) {
-        int r;
-
-        r = view_open(w, own, reterr);
-        if (r < 0)
-                return r;
-
-        return view_gather_cluster(w, own, v, reterr);
-}
-
-int view_gather_installation(Work *w, View *v, char **reterr) {
-        _cleanup_(host_facts_done) HostFacts own = {};
-        _cleanup_free_ char *why = NULL;
-        int r;
-
-        v->now = now_real();
-        v->job.id = w->job;
-        r = examine_cluster(w, &own, v, &why);
-        if (r == -ECANCELED || r == -ENOMEM || !own.answer)
-                return fail(reterr, r, "%s", error_text(why, r));
-        if (r < 0) {
-                view_cluster_done(&v->cluster);
-                v->cluster.error_code = r;
-                v->cluster.error = strdup(error_text(why, r));
+                r = add_left_out_hosts(in, v, h, tried, addresses);
+                if (r < 0)
+                        return r;
         }
-
-        r = find_examined_hosts(w, &own, v, reterr);
-        if (r < 0)
-                return r;
-
-        return examine_hosts(w, v);
+        return 0;
 }

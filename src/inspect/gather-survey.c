@@ -5,15 +5,15 @@
 #include "gather.h"
 
 #include "basic/error.h"
-#include "engine/hosts.h"
-#include "engine/steps/finish.h"
-#include "kinds/install/cnf-status.h"
-
-#define FLAGS_WITH_JOB (SURVEY_FUTURE_FILES | SURVEY_STAY | SURVEY_LAST)
+#include "basic/threads.h"
+#include "cnf-compare.h"
 
 typedef struct Survey {
         View *view;
         SurveyFlags flags;
+        const char *job;
+        const InspectedHost *asked;
+        int result;
 } Survey;
 
 /* A member without a leader still shows whether its peer port can be reached. */
@@ -167,10 +167,10 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
         return NULL;
 }
 
-static int ask_host(Work *w, const Survey *s, Host *h, const ViewHost *host, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *peers = json_array(), *configure = NULL, *listen = listener_request(s, host);
+static int ask_host(const Survey *s, const InspectedHost *h, const ViewHost *host, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *peers = json_array(), *listen = listener_request(s, host);
         _cleanup_json_ json_t *clients =
-                clients_request(s->view, host, s->flags & SURVEY_KNOWN_LOGINS ? h->logins : NULL);
+                clients_request(s->view, host, s->flags & SURVEY_KNOWN_LOGINS ? *h->logins : NULL);
         bool vendor_files = s->flags & SURVEY_VENDOR_FILES,
              new_node = is_in_scratch_cluster(s->view, host->address) ||
                         ((s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host));
@@ -183,40 +183,33 @@ static int ask_host(Work *w, const Survey *s, Host *h, const ViewHost *host, jso
         if (r < 0)
                 return r;
 
-        if (s->flags & SURVEY_FUTURE_FILES) {
-                r = finish_request(w, h, &configure);
-                if (r < 0)
-                        return r;
-        }
-
         const SurveyRequest request = {
                 .peers = peers,
                 .listen = listen,
                 .clients = clients,
-                .configure = configure,
+                .configure = h->configure,
                 .etcd = new_node ? etcd_program(s->view, host) : NULL,
                 .package = vendor_files,
                 .cnf = vendor_files,
-                .stay = s->flags & SURVEY_STAY,
         };
-        return host_survey(h->client, s->flags & FLAGS_WITH_JOB ? w->job : NULL, &request, ret, reterr);
+        return host_survey(h->client, s->flags & SURVEY_FUTURE_FILES ? s->job : NULL, &request, ret, reterr);
 }
 
 /* Each login costs a member a bcrypt hash, which is most of a survey's time. */
-static void remember_logins(Host *h, const json_t *answer) {
+static void remember_logins(const InspectedHost *h, const json_t *answer) {
         json_t *client;
         size_t i;
 
-        json_decref(h->logins);
-        h->logins = json_object();
+        json_decref(*h->logins);
+        *h->logins = json_object();
         json_array_foreach (json_object_get(answer, "clients"), i, client)
                 if (json_is_true(json_object_get(client, "logged_in")) && json_get_string(client, "stamp"))
-                        (void) json_object_set(h->logins, json_get_string(client, "folder"),
+                        (void) json_object_set(*h->logins, json_get_string(client, "folder"),
                                                json_object_get(client, "stamp"));
 }
 
-static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
-        const Survey *s = userdata;
+static int survey_host(const Survey *s) {
+        const InspectedHost *h = s->asked;
         ViewHost *host = view_host(s->view, h->address);
         json_t *answer = NULL;
         int r;
@@ -227,7 +220,7 @@ static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
                 return 0;
 
         view_survey_done(&host->survey);
-        r = ask_host(w, s, h, host, &answer, &host->survey.error);
+        r = ask_host(s, h, host, &answer, &host->survey.error);
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0) {
@@ -239,7 +232,7 @@ static int survey_host(Work *w, Host *h, void *userdata, char **reterr) {
         return view_survey_read(answer, &host->survey);
 }
 
-static bool installer_cnf_is_current(const Work *w, const View *v) {
+static bool installer_cnf_is_current(const InspectedHosts *hosts, const View *v) {
         _cleanup_free_ char *path = v->installer_dir ? format("%s/" CNF_FILE, v->installer_dir) : NULL;
         _cleanup_(cnf_status_done) CnfStatus cnf = {};
         _cleanup_strv_ char **members = NULL;
@@ -247,17 +240,37 @@ static bool installer_cnf_is_current(const Work *w, const View *v) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (!member_address(m) || strv_append(&members, m->address) < 0)
                         return false;
-        return path && cnf_status_read(w, path, members, &cnf) >= 0 && !cnf_status_differs(&cnf) && !cnf.unresolved;
+        return path && inspect_cnf(hosts, path, members, /* was_removed= */ NULL, &cnf) >= 0 &&
+               !cnf_status_differs(&cnf) && !cnf.unresolved;
 }
 
-int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
+static void run_survey(void *item) {
+        Survey *s = item;
+
+        s->result = survey_host(s);
+}
+
+int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags flags, View *v) {
+        _cleanup_free_ Survey *surveys = NULL;
+
         if (!v->cluster.list) /* nothing is known that an answer could be compared with */
                 return 0;
 
         if ((flags & SURVEY_VENDOR_FILES) && !v->installer_dir) {
                 v->installer_dir = find_installer_dir();
-                v->installer_cnf_is_current = installer_cnf_is_current(w, v);
+                v->installer_cnf_is_current = installer_cnf_is_current(hosts, v);
         }
 
-        return query_hosts(w, survey_host, &(Survey){ v, flags });
+        surveys = calloc(hosts->n_items + 1, sizeof(Survey));
+        if (!surveys)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < hosts->n_items; i++)
+                surveys[i] = (Survey){ .view = v, .flags = flags, .job = job, .asked = hosts->items + i };
+        run_in_parallel(run_survey, surveys, hosts->n_items, sizeof(Survey));
+
+        for (size_t i = 0; i < hosts->n_items; i++)
+                if (surveys[i].result < 0)
+                        return surveys[i].result;
+        return 0;
 }

@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # The view of an installation, how it is gathered, and the table of checks.
 inspect_sources = files(
-  'gather-beside.c',
+  'alarm-text.c',
+  'cnf-compare.c',
   'gather-cluster.c',
   'gather-data.c',
   'gather-hosts.c',
+  'gather-liveness.c',
   'gather-survey.c',
+  'hazards.c',
   'view-json.c',
   'view-survey.c',
   'view.c',

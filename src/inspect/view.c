@@ -2,8 +2,8 @@
 
 #include "view.h"
 
+#include "alarm-text.h"
 #include "basic/names.h"
-#include "engine/cluster/alarm.h"
 
 #define LINKED_VOTERS_MAX 16U /* the subsets of so many voters are tried */
 

@@ -5,8 +5,9 @@
  * is gathered part by part (gather.h), and judged by the table of checks. A fact is a value, absent, or unknown; then
  * the reason stands beside it. */
 
-#include "engine/roster.h"
 #include "etcd/etcd-client.h"
+#include "host-role.h"
+#include "remote/host-client.h"
 
 #define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
 
@@ -37,6 +38,7 @@ typedef struct ViewMember {
         char address[ADDRESS_MAX]; /* "": its URLs have names only */
         char *endpoint;            /* NULL: it has never started */
         bool learner;
+        bool skipped;      /* the job goes on without it, so it is not asked for its status */
         bool vote_unknown; /* a job was adding it, and no member list tells whether it was promoted */
 
         MemberHealth health;

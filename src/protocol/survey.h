@@ -25,8 +25,6 @@
  * "package": true  →  null where there is none, { "endpoints": [URL] } of its client folders, or { "error" }
  * "cnf": true  →  null where there is none, { "nodes": [ { "host", "addresses": [ADDRESS] } ] } of its etcd nodes, or
  *      { "error" }
- * "stay": true
- *      The job has another survey coming, for which the process stays up to SURVEY_STAY_USEC.
  *
  * The answer also has "failures": [s], the parts that could not be tried. */
 
@@ -35,8 +33,6 @@
 #define SURVEY_TRY_USEC (5 * USEC_PER_SEC) /* one connection, or one login */
 #define SURVEY_LISTEN_USEC (7 * USEC_PER_SEC)
 #define SURVEY_USEC (40 * USEC_PER_SEC) /* all of it */
-#define SURVEY_STAY_USEC (15 * USEC_PER_SEC)
-#define SURVEY_SOCKET "socket"
 #define SURVEY_FOLDERS_MAX 64U
 #define SURVEY_ENDPOINTS_MAX 16U /* of a folder */
 #define SURVEY_PEERS_MAX 64U

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <openssl/ssl.h>
 #include <pwd.h>
-#include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -17,7 +16,6 @@
 #include "parts.h"
 #include "protocol/host-requests.h"
 #include "protocol/survey.h"
-#include "stay.h"
 
 #define ENTRIES_MAX 4096U
 
@@ -224,7 +222,7 @@ static int survey(const SurveyRequest *request, json_t *answer) {
         return tasks_collect(&tasks, deadline, answer);
 }
 
-/* A StayFunction. Returns -EBADMSG for a request that is invalid. */
+/* Returns -EBADMSG for a request that is invalid. */
 static int answer_request(FILE *in, FILE *out) {
         _cleanup_json_ json_t *json = json_loadf(in, JSON_REJECT_DUPLICATES, NULL), *answer = NULL;
         _cleanup_free_ char *why = NULL;
@@ -251,11 +249,10 @@ static int answer_request(FILE *in, FILE *out) {
         if (json_dumpf(answer, out, JSON_COMPACT) < 0 || fflush(out) == EOF)
                 return -EIO;
 
-        return request.stay;
+        return 0;
 }
 
 int main(int argc, char *argv[]) {
-        bool stays;
         int r;
 
         if (argc != 1) {
@@ -274,9 +271,5 @@ int main(int argc, char *argv[]) {
         if (r < 0)
                 return r == -EBADMSG ? 2 : EXIT_FAILURE;
 
-        stays = r > 0 && stay_listen() >= 0;
-        (void) sd_notify(0, "READY=1"); /* the answer is there */
-        if (stays)
-                stay_serve(answer_request);
         return EXIT_SUCCESS;
 }

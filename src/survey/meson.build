@@ -8,7 +8,7 @@ survey = declare_dependency(
     include_directories : src_inc,
     dependencies : survey_needs),
   dependencies : survey_needs)
-executable('dhetcd-survey', 'dhetcd-survey.c', 'stay.c',
+executable('dhetcd-survey', 'dhetcd-survey.c',
   include_directories : src_inc,
   dependencies : [survey, protocol],
   install : true,

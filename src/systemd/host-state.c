@@ -2,6 +2,7 @@
 
 #include "host-state.h"
 
+#include <poll.h>
 #include <systemd/sd-bus.h>
 
 #include "basic/names.h"
@@ -26,4 +27,23 @@ bool host_goes_down(void) {
         if (r >= 0)
                 r = sd_bus_message_read(answer, "v", "s", &state);
         return r >= 0 && streq(state, "stopping");
+}
+
+/* What cannot be canceled any more must not hold up the shutdown of this host either. */
+static bool gives_way(int cancel_fd) {
+        return cancel_fd < 0 && host_goes_down();
+}
+
+int sleep_or_cancel(int cancel_fd, uint64_t usec) {
+        struct pollfd p = { .fd = cancel_fd, .events = POLLIN };
+        int r;
+
+        if (gives_way(cancel_fd))
+                return -ESHUTDOWN;
+        r = poll(&p, cancel_fd >= 0 ? 1 : 0, (int) (usec / USEC_PER_MSEC));
+        if (r < 0 && errno != EINTR)
+                return -errno;
+        if (r > 0)
+                return -ECANCELED;
+        return gives_way(cancel_fd) ? -ESHUTDOWN : 0;
 }

@@ -2,6 +2,12 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
+
+#include "basic/cleanup.h"
 
 /* Whether this host's systemd is shutting down. Blocks for at most 3 s; false where it cannot be asked. */
 bool host_goes_down(void);
+
+/* Sleeps. Returns -ECANCELED when the descriptor is readable; without one, -ESHUTDOWN if this host is shutting down. */
+int sleep_or_cancel(int cancel_fd, uint64_t usec) _must_check_;

@@ -43,7 +43,7 @@ int election_call(const char *cluster_id, const char *member_id, char **reterr) 
                 r = etcd_end_election_timeout(peer, config->initial_advertise_peer_urls ?: "",
                                               strtoull(cluster_id, NULL, 16), strtoull(member_id, NULL, 16),
                                               ETCD_TIMEOUT, &why);
-                if (r < 0 && !cluster_may_pass(r) && ++refusals == REFUSALS_MAX)
+                if (r < 0 && !etcd_error_is_transient(r) && ++refusals == REFUSALS_MAX)
                         return fail(reterr, r, "%s", error_text(why, r));
                 (void) nanosleep(&(struct timespec){ .tv_nsec = INTERVAL_NSEC }, NULL);
         }

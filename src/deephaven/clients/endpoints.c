@@ -4,7 +4,10 @@
 
 #include <assert.h>
 
+#include "basic/error.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 #define BLANKS " \t\r"
 #define SEPARATORS ",\n" BLANKS
@@ -148,5 +151,27 @@ int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userd
                 memmove(text + e.start, text + e.end, strlen(text + e.end) + 1);
                 e.end = e.start;
         }
+        return 0;
+}
+
+int root_client_endpoints(char ***ret, char **reterr) {
+        static const char path[] = DH_ROOT_CLIENT_DIR "/endpoints";
+        _cleanup_free_ char *text = NULL, *why = NULL;
+        _cleanup_strv_ char **endpoints = NULL;
+        int r;
+
+        r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
+        if (r < 0)
+                return fail(
+                        reterr, r,
+                        "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
+                        "node with an etcd member",
+                        error_text(why, r));
+        r = endpoints_split(text, &endpoints);
+        if (r < 0)
+                return r;
+        if (!endpoints)
+                return fail(reterr, -EBADMSG, "%s names no endpoint https://HOST:PORT", path);
+        *ret = TAKE_PTR(endpoints);
         return 0;
 }

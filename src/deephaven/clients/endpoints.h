@@ -24,3 +24,6 @@ int endpoints_append(char **text, const char *url, const char *separator) _must_
 /* Removes the entries for whose URL `drop` returns true, each with one separator. Edits the text in place. */
 int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userdata),
                      const void *userdata) _must_check_;
+
+/* Reads the client URLs that this host's root client has, one at least. */
+int root_client_endpoints(char ***ret, char **reterr) _must_check_;

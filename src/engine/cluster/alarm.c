@@ -2,55 +2,9 @@
 
 #include "alarm.h"
 
-#include <inttypes.h>
-
 #include "basic/error.h"
 #include "cluster.h"
-
-static char *explain_alarm(const char *type, const char *on, int64_t revision) {
-        /* etcd 3.5 names member 0 where it cannot tell whose data is wrong. */
-        if (streq(type, "CORRUPT") && (!on || streq(on, "0")))
-                return strdup("alarm CORRUPT: the members' data differs, etcd cannot tell whose is wrong, and refuses "
-                              "reads and writes. Compare them: " DH_ETCDCTL " endpoint hashkv --cluster; remove the "
-                              "member that differs, then clear the alarm: " DH_ETCDCTL " alarm disarm");
-
-        on = on ?: "a member";
-        if (streq(type, "NOSPACE"))
-                return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
-                              "writes. To discard the keys' history, free the space and clear the alarm: dhetcd defrag "
-                              "--compact. If a job has locked the hosts, run instead: " DH_ETCDCTL " compact %" PRId64
-                              "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL " alarm disarm",
-                              on, revision);
-        if (streq(type, "CORRUPT"))
-                return format("alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
-                              "reads and writes. Remove that member with " DH_ETCDCTL " member remove, then clear the "
-                              "alarm: " DH_ETCDCTL " alarm disarm; then add it again with empty data: dhetcd add "
-                              "--move-data-aside %s",
-                              on, on);
-        return format("alarm %s on %s. See etcd's documentation, then clear it: " DH_ETCDCTL " alarm disarm", type, on);
-}
-
-char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata) {
-        _cleanup_free_ char *copy = strdup(alarms);
-        _cleanup_strv_ char **all = NULL;
-        char *saved = NULL;
-
-        if (!copy)
-                return NULL;
-        for (char *alarm = strtok_r(copy, ";", &saved); alarm; alarm = strtok_r(NULL, ";", &saved)) {
-                _cleanup_free_ char *text = NULL;
-                char *at = strstr(alarm, " at ");
-                const char *on;
-
-                if (at)
-                        *at = '\0';
-                on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : NULL;
-                text = explain_alarm(alarm + (*alarm == ' '), on, revision);
-                if (!text || strv_append(&all, text) < 0)
-                        return NULL;
-        }
-        return strv_join(all, ". ");
-}
+#include "inspect/alarm-text.h"
 
 static const char *address_in_plan(uint64_t member_id, const void *userdata) {
         const Work *w = userdata;

@@ -12,16 +12,11 @@
 
 /* ---- who is there ---- */
 
-bool cluster_may_pass(int error) {
-        return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ECONNRESET ||
-               error == -ETIMEDOUT || error == -EHOSTDOWN;
-}
-
 int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) {
         const Retry retry = {
                 .timeout = HOST_UNREACHABLE_USEC,
                 .interval = USEC_PER_SEC,
-                .is_transient = cluster_may_pass,
+                .is_transient = etcd_error_is_transient,
                 .announce = true,
         };
 

@@ -8,8 +8,6 @@
 
 #define CAUGHT_UP_MARGIN 10U /* entries: what a healthy voter may lag under load between two questions */
 
-/* Returns whether the error may be transient: no leader, no connection, or a timeout. */
-bool cluster_may_pass(int error);
 /* Retries after transient errors for up to 15 s, as calls to a briefly unreachable host do. Returns 0 or more, or the
  * last error. */
 int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) _must_check_;

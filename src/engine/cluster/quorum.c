@@ -7,72 +7,14 @@
 #include "alarm.h"
 #include "basic/error.h"
 #include "cluster.h"
+#include "engine/gather.h"
 
-#define ASK_TIMEOUT (3 * USEC_PER_SEC)
-#define ROUNDS 4U
-#define ROUND_PAUSE (2 * USEC_PER_SEC) /* an election takes one second, and two in a bad network */
-
-/* The peer port asks for a certificate that the worker does not have, and so shows that the member is there. */
 bool quorum_peer_answers(Work *w, const char *peer_url) {
-        int r = etcd_has_leader_metric(w->etcd, peer_url, ASK_TIMEOUT, NULL);
-
-        return r >= 0 || !cluster_may_pass(r) || r == -ECONNRESET;
-}
-
-int quorum_read_sign(Work *w, const char *endpoint, MemberSign *ret, char **reterr) {
-        _cleanup_free_ char *why = NULL;
-        int r;
-
-        *ret = SIGN_UNKNOWN;
-        r = etcd_has_leader_metric(w->etcd, endpoint, ASK_TIMEOUT, &why);
-        if (r == -ECANCELED || cluster_may_pass(r))
-                return fail(reterr, r, "%s", error_text(why, r));
-        if (r >= 0)
-                *ret = r > 0 ? SIGN_LEADER : SIGN_NO_LEADER;
-        return 0;
-}
-
-int quorum_ask_member(Work *w, ViewMember *m, bool try_peer_port) {
-        int r;
-
-        if (!m->endpoint)
-                return 0;
-
-        free(TAKE_PTR(m->error));
-        r = quorum_read_sign(w, m->endpoint, &m->sign, &m->error);
-        if (r == -ECANCELED)
-                return r;
-        if (r < 0) {
-                m->silent = !(try_peer_port && m->peer_url && quorum_peer_answers(w, m->peer_url));
-                return 0;
-        }
-        m->silent = false;
-
-        /* A learner never forgets its leader. Only a voter with a quorum answers a request that goes through raft. */
-        if (m->vote_unknown && m->sign == SIGN_LEADER && try_peer_port) {
-                _cleanup_free_ char *alarms = NULL;
-
-                m->vote_unknown = etcd_alarms(w->etcd, m->endpoint, ASK_TIMEOUT, &alarms, NULL) < 0;
-        }
-        return 1;
+        return inspect_peer_answers(INSPECTOR(w), peer_url);
 }
 
 int quorum_watch(Work *w, View *v) {
-        for (unsigned round = 1;; round++) {
-                int r;
-
-                FOREACH_VIEW_MEMBER (m, v) {
-                        r = quorum_ask_member(w, m, /* try_peer_port= */ round == ROUNDS);
-                        if (r < 0)
-                                return r;
-                }
-                if (round == ROUNDS || view_majority_is_alive(v))
-                        return 0;
-
-                r = work_sleep(w, ROUND_PAUSE);
-                if (r < 0)
-                        return r;
-        }
+        return inspect_quorum(INSPECTOR(w), v);
 }
 
 /* ---- advice ---- */
@@ -129,8 +71,8 @@ static bool votes(Work *w, const Host *h) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 
         return host_votes(h) ||
-               (h->joins > 0 && h->client_url && etcd_status(w->etcd, h->client_url, ASK_TIMEOUT, &status, NULL) >= 0 &&
-                !status.learner);
+               (h->joins > 0 && h->client_url &&
+                etcd_status(w->etcd, h->client_url, LIVENESS_TIMEOUT, &status, NULL) >= 0 && !status.learner);
 }
 
 char *quorum_advice(Work *w) {
@@ -151,7 +93,7 @@ char *quorum_advice(Work *w) {
         }
 
         if (v.cluster.n_members == 1) { /* a single voter needs no rescue to start */
-                if (quorum_ask_member(w, v.cluster.members, /* try_peer_port= */ false) < 0)
+                if (inspect_liveness(INSPECTOR(w), v.cluster.members, /* try_peer_port= */ false) < 0)
                         return NULL;
         } else if (v.cluster.n_members > 1) {
                 if (quorum_watch(w, &v) < 0)

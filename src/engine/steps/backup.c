@@ -11,7 +11,7 @@
 #include "disk/backup/backup-store.h"
 #include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"
-#include "inspect/gather.h"
+#include "engine/gather.h"
 #include "steps.h"
 
 #define BYTES_PER_SEC (50U << 20) /* for the forecast */

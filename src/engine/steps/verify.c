@@ -7,9 +7,9 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/data-check.h"
+#include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/recover/lost-host.h"
-#include "inspect/gather-beside.h"
 #include "steps.h"
 
 #define FAILED_CHECKS "failed-checks" /* a note in the log */

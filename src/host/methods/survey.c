@@ -12,7 +12,6 @@
 #include "host/clients/client-future.h"
 #include "host/command.h"
 #include "host/method.h"
-#include "host/survey-again.h"
 #include "systemd/unit-state.h"
 
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
@@ -92,22 +91,10 @@ static int run_survey(const Call *c, const Stage *kept, const char *input, char 
         Command command = {
                 "survey", "Checking clients and peers", argv, UNIT_TIMEOUT, .network = true, .input = input
         };
-        _cleanup_free_ char *name = NULL;
-        int r;
 
         if (kept) {
                 command.copies = kept->copies;
                 command.roots = kept->roots;
-        } else if (c->job) {
-                r = survey_again(c->job, input, UNIT_TIMEOUT, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
-                if (r != 0 && r != -ECONNRESET)
-                        return r;
-
-                /* An undo may just have stopped that process, and would miss another one. */
-                command.stays = c->request.survey.stay && r == 0;
-                command.name = name = format("survey-%s", c->job);
-                if (!name)
-                        return -ENOMEM;
         }
 
         return command_run(c->bus, &command, ret, SURVEY_ANSWER_SIZE_MAX, reterr);

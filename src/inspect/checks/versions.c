@@ -2,7 +2,7 @@
 
 /* The versions of etcd on members and new nodes. */
 
-#include "engine/forecast.h"
+#include "inspect/hazards.h"
 #include "subjects.h"
 
 #define LEARNERS_SINCE "3.4"
@@ -126,7 +126,7 @@ void check_version_hazards(Examiner *e) {
         if (!usual)
                 return;
 
-        forecast_hazards(version_of(usual), texts);
+        version_hazards(version_of(usual), texts);
         json_array_foreach (texts, i, text)
                 finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL,
                                 "etcd --version # nothing to do now; upgrade etcd when possible");

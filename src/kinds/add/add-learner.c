@@ -90,7 +90,7 @@ static int add_learner_apply(void *world, char **reterr) {
 
                 if (r >= 0)
                         break;
-                if (!cluster_may_pass(r) || now_boot() >= deadline)
+                if (!etcd_error_is_transient(r) || now_boot() >= deadline)
                         return fail(reterr, r, "%s", error_text(why, r));
                 if (pause >= POLL_INTERVAL / 2) {
                         work_progress(w, "waiting: etcd adds no member until all voters have been connected for 5 s");

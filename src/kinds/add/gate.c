@@ -2,9 +2,9 @@
 
 #include "gate.h"
 
+#include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/retry.h"
-#include "inspect/gather.h"
 
 #define GATE_TIMEOUT (10 * USEC_PER_SEC) /* a member that is restarted is back by then */
 

@@ -6,8 +6,8 @@
 
 #include "basic/error.h"
 #include "engine/cluster/quorum.h"
+#include "engine/gather.h"
 #include "engine/retry.h"
-#include "inspect/gather.h"
 #include "preflight.h"
 
 #define NUMBER_MAX 99U /* in a member's name */

@@ -2,8 +2,8 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "engine/gather.h"
 #include "engine/recover/lost-host.h"
-#include "inspect/gather.h"
 #include "preflight.h"
 
 /* Whether a job other than ours is at work: 1, and which; 0. */

@@ -7,10 +7,10 @@
 
 #include "basic/error.h"
 #include "engine/cluster/data-check.h"
+#include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/steps/steps.h"
 #include "engine/window.h"
-#include "inspect/gather-beside.h"
 #include "shared-settings.h"
 
 /* An even number is allowed, and said plainly. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+#include "engine/gather.h"
 #include "engine/work.h"
-#include "inspect/gather.h"
 
 /* Runs the preflight without saving the plan. Fills in the roster, which must be empty. */
 int preflight_probe(Work *w, char **reterr) _must_check_;

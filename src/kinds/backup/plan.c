@@ -5,9 +5,9 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/steps/steps.h"
-#include "inspect/gather.h"
 
 typedef struct Listing {
         HostFacts own;
@@ -42,7 +42,8 @@ static int plan_voters(Work *w, const View *v) {
                 if (r < 0)
                         return r;
 
-                host_set_lost(h, m->health <= MEMBER_OTHER);
+                h->member_down = m->health <= MEMBER_OTHER;
+                host_set_lost(h, h->member_down);
                 if (!member_answers(m))
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
                                    m->error);

@@ -9,8 +9,8 @@
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/data-check.h"
+#include "engine/gather.h"
 #include "engine/steps/all-members.h"
-#include "inspect/gather.h"
 #include "kinds/add/preflight.h"
 
 #define GAIN_MIN (16 * MIB) /* and a tenth of the database */

@@ -7,8 +7,8 @@
 #include "basic/error.h"
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
+#include "engine/gather.h"
 #include "engine/steps/all-members.h"
-#include "inspect/gather.h"
 
 #define ALARM_STAYS "alarm-stays" /* a note in the log: the reason */
 #define NOSPACE_AT "NOSPACE at "

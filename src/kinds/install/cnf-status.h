@@ -1,46 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* How a cluster.cnf differs from etcd's member list. The file may be another account's: only valid host names and
- * addresses are taken from it. */
+/* cluster.cnf as a job sees it, with what the earlier jobs of this host have added and removed. */
 
-#include "deephaven/cnf/cnf-nodes.h"
 #include "engine/work.h"
+#include "inspect/cnf-compare.h"
 
-typedef struct CnfStatus {
-        CnfNodes *nodes;
-        bool has_errors; /* the lists below are empty then */
-
-        char **missing;    /* members that are not etcd nodes of the file */
-        char **unresolved; /* etcd nodes whose names do not resolve, as long as one may be a missing member */
-        char **removed;    /* etcd nodes that are no members, since a job of this host has removed them */
-        char **others;     /* the other etcd nodes that are no members: new ones, or removed elsewhere */
-} CnfStatus;
-
-void cnf_status_done(CnfStatus *s);
-
-/* Returns -ENOENT if there is no such file, and other errors if it cannot be read. */
+/* inspect_cnf() with all hosts of the roster. */
 int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
-
-static inline bool cnf_status_differs(const CnfStatus *s) {
-        return s->has_errors || s->missing || s->removed || s->others;
-}
-
-/* A name or address by which "dhetcd cnf" finds the node; NULL if it has no valid one. */
-const char *cnf_node_label(const CnfNode *node);
-
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 
 /* The addresses in etcd's member list now. Connects to etcd if the job has not done so. */
 int member_addresses(Work *w, char ***ret) _must_check_;
-
-/* The folder from which a job of this host ran the installer last, else DH_LOCAL_DIR of the installed cluster.cnf; or
- * NULL.
- * Caller frees. */
-char *find_installer_dir(void);
-
-/* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
-char *cnf_command(const char *verb, const char *dir, char *const *hosts);
 
 /* Returns whether a job of this host has ever made that node a member, or removed it. */
 bool address_was_member(const char *address);

@@ -5,12 +5,12 @@
  * no point of no return: its last step is the ordinary rollback, and its recovery always goes back. */
 
 #include "basic/error.h"
+#include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/recover/undo-job.h"
 #include "engine/steps/steps.h"
 #include "estimate.h"
-#include "inspect/gather.h"
 #include "kinds/add/preflight.h"
 #include "kinds/add/trust-new-ca.h"
 #include "problems.h"

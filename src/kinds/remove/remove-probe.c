@@ -7,10 +7,10 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/steps/steps.h"
-#include "inspect/gather.h"
 #include "kinds/add/preflight.h"
 #include "remove.h"
 

@@ -7,9 +7,9 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/rolling-restart.h"
+#include "engine/gather.h"
 #include "engine/steps/all-members.h"
 #include "engine/steps/nodes.h"
-#include "inspect/gather.h"
 #include "renew.h"
 
 #define NOT_EXPIRED "no certificate has expired"

@@ -7,8 +7,8 @@
 #include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/cluster/data-check.h"
+#include "engine/gather.h"
 #include "engine/steps/all-members.h"
-#include "inspect/gather.h"
 #include "kinds/add/preflight.h"
 #include "renew.h"
 

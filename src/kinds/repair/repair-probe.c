@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/error.h"
+#include "engine/gather.h"
 #include "engine/steps/steps.h"
 #include "inspect/checks/check.h"
-#include "inspect/gather.h"
 #include "repair.h"
 
 const json_t *repair_list(const Work *w) {

@@ -3,9 +3,9 @@
 /* Runs the doctor again: its findings must be fixed. The learner is removed only then; the locks are ours now. */
 
 #include "basic/error.h"
+#include "engine/gather.h"
 #include "engine/steps/steps.h"
 #include "inspect/checks/check.h"
-#include "inspect/gather.h"
 #include "repair.h"
 
 static bool is_later(const char *id) {

@@ -5,10 +5,10 @@
 
 #include "basic/error.h"
 #include "disk/lock-file.h"
+#include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/recover/left-out.h"
 #include "engine/steps/steps.h"
-#include "inspect/gather.h"
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 

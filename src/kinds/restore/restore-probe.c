@@ -8,11 +8,11 @@
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
+#include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/recover/left-out.h"
 #include "engine/recover/lost-host.h"
-#include "inspect/gather.h"
 #include "restore.h"
 
 typedef struct Probe {

@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "gather.h"
+
+#include "basic/error.h"
+#include "engine/cluster/cluster.h"
+#include "engine/steps/finish.h"
+
+/* ---- etcd ---- */
+
+int view_open(Work *w, HostFacts *ret_own, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        int r;
+
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+
+        r = host_describe(own, CALL_TIMEOUT, ret_own, reterr);
+        if (r < 0 || w->etcd)
+                return r;
+
+        r = work_seed_trust(w, ret_own, reterr);
+        if (r < 0)
+                return r;
+
+        return work_open_etcd(w, reterr);
+}
+
+int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, char **reterr) {
+        int r;
+
+        r = inspect_member_list(INSPECTOR(w), own, need_quorum, v, reterr);
+        if (r < 0)
+                return r;
+
+        if (v->cluster.source == LIST_OF_QUORUM)
+                w->roster.etcd_cluster_id = v->cluster.list->cluster_id;
+        return 0;
+}
+
+int view_query_members(Work *w, View *v) {
+        FOREACH_VIEW_MEMBER (m, v) {
+                const Host *h = work_find_member(w, m->id);
+
+                m->skipped = h && host_is_lost(h) && (host_leaves(h) || h->member_down);
+        }
+        return inspect_members(INSPECTOR(w), v);
+}
+
+int view_query_member(Work *w, View *v, ViewMember *m) {
+        return inspect_member(INSPECTOR(w), v, m);
+}
+
+int view_query_metrics(Work *w, View *v) {
+        return inspect_metrics(INSPECTOR(w), v);
+}
+
+int view_gather_members(Work *w, View *v, char **reterr) {
+        EtcdMembers *list;
+        int r;
+
+        view_cluster_done(&v->cluster);
+        v->now = now_real();
+        r = cluster_members(w, &list, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_take_list(v, list);
+        if (r < 0)
+                return r;
+
+        return view_query_members(w, v);
+}
+
+int view_gather_cluster(Work *w, const HostFacts *own, View *v, char **reterr) {
+        int r;
+
+        r = view_list_members(w, own, /* need_quorum= */ false, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_query_members(w, v);
+        if (r < 0)
+                return r;
+
+        return view_query_metrics(w, v);
+}
+
+int view_compare_data(Work *w, View *v) {
+        int r;
+
+        r = inspect_data(INSPECTOR(w), v);
+        if (r < 0)
+                return r;
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                Host *h = work_find_member(w, m->id);
+
+                if (h && m->data != DATA_UNKNOWN)
+                        h->diverged = m->data == DATA_DIFFERS;
+        }
+        return 0;
+}
+
+/* ---- the hosts ---- */
+
+int work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts *ret) {
+        *ret = (InspectedHosts){ .items = pool_calloc(pool, w->roster.n_hosts, sizeof(InspectedHost)) };
+        if (!ret->items)
+                return -ENOMEM;
+
+        FOREACH_HOST (h, w, set)
+                ret->items[ret->n_items++] = (InspectedHost){
+                        .address = h->address,
+                        .client = h->client,
+                        .role = h->role,
+                        .this_host = h->this_host,
+                        .facts = &h->facts,
+                        .logins = &h->logins,
+                };
+        return 0;
+}
+
+int view_gather_hosts(Work *w, HostDetail detail, View *v) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        InspectedHosts hosts;
+        int r;
+
+        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
+        if (r < 0)
+                return r;
+
+        return inspect_hosts(&hosts, detail, v);
+}
+
+int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        InspectedHosts hosts;
+        int r;
+
+        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
+        if (r < 0)
+                return r;
+
+        if (flags & SURVEY_FUTURE_FILES)
+                FOREACH_ITEM (h, &hosts, items) {
+                        json_t *request;
+
+                        r = finish_request(w, work_find_host(w, h->address), &request);
+                        if (r < 0)
+                                return r;
+
+                        h->configure = pool_take_json(&pool, request);
+                        if (!h->configure)
+                                return -ENOMEM;
+                }
+
+        return inspect_survey(&hosts, w->job, flags, v);
+}
+
+int view_gather_survey_and_data(Work *w, SurveyFlags flags, View *v) {
+        int r;
+
+        r = view_gather_survey(w, flags, v);
+        if (r < 0)
+                return r;
+
+        return view_compare_data(w, v);
+}
+
+int view_gather_facts_and_metrics(Work *w, View *v) {
+        int r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, v);
+        if (r < 0)
+                return r;
+
+        return view_query_metrics(w, v);
+}
+
+/* ---- the whole installation ---- */
+
+static int add_examined_hosts(Work *w, char *const *addresses) {
+        STRV_FOREACH (address, addresses) {
+                Host *h;
+                int r;
+
+                if (w->roster.n_hosts >= EXAMINED_HOSTS_MAX || work_find_host(w, *address))
+                        continue;
+
+                r = work_add_host(w, *address, NULL, 0, NULL, NULL, 0, &h);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int add_own_host(Work *w, const HostFacts *own, char **reterr) {
+        char address[ADDRESS_MAX];
+        uint16_t port;
+        Host *h;
+
+        if (work_this_host(w))
+                return 0;
+        if (address_from_url(own->config.initial_advertise_peer_urls ?: "", address, &port) >= 0 &&
+            address_is_local(address) > 0)
+                return work_add_host(w, address, NULL, 0, NULL, NULL, 0, &h);
+
+        return work_add_this_host(w, own, &h, reterr);
+}
+
+static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, char **reterr) {
+        _cleanup_strv_ char **addresses = NULL;
+        int r;
+
+        r = view_find_member_hosts(v, own, &addresses);
+        if (r < 0)
+                return r;
+
+        r = add_examined_hosts(w, addresses);
+        if (r < 0)
+                return r;
+
+        return add_own_host(w, own, reterr);
+}
+
+/* The roster grows by the hosts whose jobs hold the locks that are found, and by members that were left out. */
+static int examine_hosts(Work *w, View *v) {
+        _cleanup_strv_ char **tried = NULL;
+        size_t asked;
+
+        do {
+                _cleanup_strv_ char **related = NULL;
+                int r;
+
+                asked = w->roster.n_hosts;
+                r = view_gather_hosts(w, DETAIL_EXAMINE, v);
+                if (r < 0)
+                        return r;
+
+                r = inspect_related_hosts(INSPECTOR(w), v, &tried, &related);
+                if (r < 0)
+                        return r;
+
+                r = add_examined_hosts(w, related);
+                if (r < 0)
+                        return r;
+        } while (w->roster.n_hosts > asked);
+        return 0;
+}
+
+/* A host that cannot ask etcd at all is examined all the same. */
+static int examine_cluster(Work *w, HostFacts *own, View *v, char **reterr) {
+        int r;
+
+        r = view_open(w, own, reterr);
+        if (r < 0)
+                return r;
+
+        return view_gather_cluster(w, own, v, reterr);
+}
+
+int view_gather_installation(Work *w, View *v, char **reterr) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        v->now = now_real();
+        v->job.id = w->job;
+        r = examine_cluster(w, &own, v, &why);
+        if (r == -ECANCELED || r == -ENOMEM || !own.answer)
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (r < 0) {
+                view_cluster_done(&v->cluster);
+                v->cluster.error_code = r;
+                v->cluster.error = strdup(error_text(why, r));
+        }
+
+        r = find_examined_hosts(w, &own, v, reterr);
+        if (r < 0)
+                return r;
+
+        return examine_hosts(w, v);
+}

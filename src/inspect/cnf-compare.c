@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "cnf-compare.h"
+
+#include <assert.h>
+
+#include "basic/json-file.h"
+#include "protocol/job-kind.h"
+
+/* ---- the jobs of this host ---- */
+
+json_t *newest_job(bool (*matches)(const json_t *job, const char *what), const char *what) {
+        _cleanup_(closedirp) DIR *d = opendir(DHETCD_JOBS_DIR);
+        json_t *newest = NULL;
+        struct dirent *e;
+
+        while (d && (e = readdir(d))) {
+                _cleanup_free_ char *path = NULL;
+                _cleanup_json_ json_t *job = NULL;
+
+                if (!job_id_is_valid(e->d_name))
+                        continue;
+                path = format("%s/%s/job.json", DHETCD_JOBS_DIR, e->d_name);
+                if (!path || json_file_read(path, &job, NULL) < 0 || !matches(job, what))
+                        continue;
+                if (json_get_integer(job, "queued_usec", 0) <= json_get_integer(newest, "queued_usec", -1))
+                        continue;
+                json_decref(newest);
+                newest = TAKE_PTR(job);
+        }
+        return newest;
+}
+
+static bool ran_installer(const json_t *job, const char *unused) {
+        return streq(json_get_string(job, "state"), "succeeded") &&
+               json_get_string(json_object_get(job, "options"), "installer-dir");
+}
+
+static char *last_installer_dir(void) {
+        _cleanup_json_ json_t *job = newest_job(ran_installer, NULL);
+
+        return copy_or_null(json_get_string(json_object_get(job, "options"), "installer-dir"));
+}
+
+/* ---- the file ---- */
+
+void cnf_status_done(CnfStatus *s) {
+        cnf_nodes_free(s->nodes);
+        strv_free(s->missing);
+        strv_free(s->unresolved);
+        strv_free(s->removed);
+        strv_free(s->others);
+        *s = (CnfStatus){};
+}
+
+const char *cnf_node_label(const CnfNode *node) {
+        if (node->addresses)
+                return node->addresses[0];
+        return node->host && cnf_host_is_valid(node->host) ? node->host : NULL;
+}
+
+/* The value becomes part of a command that root may paste. */
+static const char *find_local_dir(const ClusterCnf *cnf) {
+        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._+-";
+
+        for (size_t i = 0; i < cnf->n_entries; i++) {
+                const char *value = cnf->entries[i].value;
+
+                if (streq(cnf->entries[i].key, "DH_LOCAL_DIR") && *value == '/' && strlen(value) < 256 &&
+                    value[strspn(value, plain)] == '\0')
+                        return value;
+        }
+        return NULL;
+}
+
+static bool is_member_node(const CnfNode *node, char *const *members) {
+        STRV_FOREACH (address, node->addresses)
+                if (strv_contains(members, *address))
+                        return true;
+        return false;
+}
+
+/* The installer may know a host by another of its addresses than etcd does. Such a node gets etcd's address too. */
+static int add_etcd_address(const InspectedHosts *hosts, CnfNode *node) {
+        FOREACH_ITEM (h, hosts, items)
+                if (strv_contains(node->addresses, h->address))
+                        return 0;
+        FOREACH_ITEM (h, hosts, items)
+                STRV_FOREACH (address, node->addresses)
+                        if (json_has_string(h->facts->addresses, *address))
+                                return strv_append(&node->addresses, h->address);
+        return 0;
+}
+
+static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_removed) {
+        int r;
+
+        STRV_FOREACH (member, members) {
+                const CnfNode *node = cnf_nodes_find(s->nodes, *member);
+
+                if (node && node->etcd)
+                        continue;
+                r = strv_append(&s->missing, *member);
+                if (r < 0)
+                        return r;
+        }
+
+        for (size_t i = 0; i < s->nodes->n; i++) {
+                const CnfNode *node = s->nodes->items + i;
+                char ***list = &s->others;
+
+                if (!node->etcd || is_member_node(node, members))
+                        continue;
+                if (node->unresolved && s->missing)
+                        list = &s->unresolved;
+                else if (was_removed && was_removed(node))
+                        list = &s->removed;
+                r = strv_append(list, cnf_node_label(node) ?: "?");
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+char *find_installer_dir(void) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        char *dir = last_installer_dir();
+
+        if (dir || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
+                return dir;
+
+        return copy_or_null(find_local_dir(cnf));
+}
+
+int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,
+                CnfStatus *ret) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(cnf_status_done) CnfStatus s = {};
+        int r;
+
+        assert(path);
+        assert(ret);
+
+        r = cluster_cnf_read(path, &cnf, NULL);
+        if (r < 0)
+                return r;
+        r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &s.nodes);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < s.nodes->n; i++) {
+                r = add_etcd_address(hosts, s.nodes->items + i);
+                if (r < 0)
+                        return r;
+        }
+
+        s.has_errors = cluster_cnf_error(cnf);
+        if (!s.has_errors) {
+                r = compare_nodes(&s, members, was_removed);
+                if (r < 0)
+                        return r;
+        }
+        *ret = s;
+        s = (CnfStatus){};
+        return 0;
+}
+
+char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
+        _cleanup_free_ char *words = strv_join(hosts, " ");
+
+        if (!words)
+                return NULL;
+        if (!dir)
+                return format("dhetcd cnf %s%s%s", verb, *words ? " " : "", words);
+        return format("dhetcd cnf %s --installer-dir='%s'%s%s", verb, dir, *words ? " " : "", words);
+}

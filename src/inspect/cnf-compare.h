@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* How a cluster.cnf differs from etcd's member list. The file may be another account's: only valid host names and
+ * addresses are taken from it. */
+
+#include "deephaven/cnf/cnf-nodes.h"
+#include "gather.h"
+
+typedef struct CnfStatus {
+        CnfNodes *nodes;
+        bool has_errors; /* the lists below are empty then */
+
+        char **missing;    /* members that are not etcd nodes of the file */
+        char **unresolved; /* etcd nodes whose names do not resolve, as long as one may be a missing member */
+        char **removed;    /* etcd nodes that are no members, since a job of this host has removed them */
+        char **others;     /* the other etcd nodes that are no members: new ones, or removed elsewhere */
+} CnfStatus;
+
+void cnf_status_done(CnfStatus *s);
+
+/* Tells `removed` from `others`; may be NULL. */
+typedef bool (*CnfWasRemoved)(const CnfNode *node);
+
+/* Returns -ENOENT if there is no such file, and other errors if it cannot be read. */
+int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,
+                CnfStatus *ret) _must_check_;
+
+static inline bool cnf_status_differs(const CnfStatus *s) {
+        return s->has_errors || s->missing || s->removed || s->others;
+}
+
+/* A name or address by which "dhetcd cnf" finds the node; NULL if it has no valid one. */
+const char *cnf_node_label(const CnfNode *node);
+
+/* The folder from which a job of this host ran the installer last, else DH_LOCAL_DIR of the installed cluster.cnf; or
+ * NULL.
+ * Caller frees. */
+char *find_installer_dir(void);
+
+/* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
+char *cnf_command(const char *verb, const char *dir, char *const *hosts);
+
+/* The job.json of the job that was queued last among those that `matches` selects; NULL if there is none. */
+json_t *newest_job(bool (*matches)(const json_t *job, const char *what), const char *what);

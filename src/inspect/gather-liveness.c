@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Asks the members whether they are alive. Nothing here needs a login, which only a quorum gives. */
+
+#include "gather.h"
+
+#include "basic/error.h"
+#include "systemd/host-state.h"
+
+#define ROUNDS 4U
+#define ROUND_PAUSE (2 * USEC_PER_SEC) /* an election takes one second, and two in a bad network */
+
+/* The peer port asks for a certificate that the worker does not have, and so shows that the member is there. */
+bool inspect_peer_answers(const Inspector *in, const char *peer_url) {
+        int r = etcd_has_leader_metric(in->etcd, peer_url, LIVENESS_TIMEOUT, NULL);
+
+        return r >= 0 || !etcd_error_is_transient(r) || r == -ECONNRESET;
+}
+
+int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        *ret = SIGN_UNKNOWN;
+        r = etcd_has_leader_metric(in->etcd, endpoint, LIVENESS_TIMEOUT, &why);
+        if (r == -ECANCELED || etcd_error_is_transient(r))
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (r >= 0)
+                *ret = r > 0 ? SIGN_LEADER : SIGN_NO_LEADER;
+        return 0;
+}
+
+int inspect_liveness(const Inspector *in, ViewMember *m, bool try_peer_port) {
+        int r;
+
+        if (!m->endpoint)
+                return 0;
+
+        free(TAKE_PTR(m->error));
+        r = inspect_sign(in, m->endpoint, &m->sign, &m->error);
+        if (r == -ECANCELED)
+                return r;
+        if (r < 0) {
+                m->silent = !(try_peer_port && m->peer_url && inspect_peer_answers(in, m->peer_url));
+                return 0;
+        }
+        m->silent = false;
+
+        /* A learner never forgets its leader. Only a voter with a quorum answers a request that goes through raft. */
+        if (m->vote_unknown && m->sign == SIGN_LEADER && try_peer_port) {
+                _cleanup_free_ char *alarms = NULL;
+
+                m->vote_unknown = etcd_alarms(in->etcd, m->endpoint, LIVENESS_TIMEOUT, &alarms, NULL) < 0;
+        }
+        return 1;
+}
+
+int inspect_quorum(const Inspector *in, View *v) {
+        for (unsigned round = 1;; round++) {
+                int r;
+
+                FOREACH_VIEW_MEMBER (m, v) {
+                        r = inspect_liveness(in, m, /* try_peer_port= */ round == ROUNDS);
+                        if (r < 0)
+                                return r;
+                }
+                if (round == ROUNDS || view_majority_is_alive(v))
+                        return 0;
+
+                r = sleep_or_cancel(in->cancel_fd, ROUND_PAUSE);
+                if (r < 0)
+                        return r;
+        }
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "hazards.h"
+
+static unsigned version_number(const char *version) {
+        unsigned major, minor, patch;
+
+        return sscanf(version, "%3u.%3u.%3u", &major, &minor, &patch) == 3 ? (major * 1000 + minor) * 1000 + patch : 0;
+}
+
+#define V(major, minor, patch) (((major) *1000U + (minor)) * 1000U + (patch))
+
+static const struct {
+        unsigned from, before; /* versions */
+        const char *text;
+} hazards[] = {
+        { V(3, 0, 0), V(3, 4, 24),
+          "etcd can promote a learner that never started, and lose its quorum (fixed in 3.4.24); dhetcd queries the "
+          "learner right before the promotion" },
+        { V(3, 5, 0), V(3, 5, 7),
+          "etcd can promote a learner that never started, and lose its quorum (fixed in 3.5.7); dhetcd queries the "
+          "learner right before the promotion" },
+        { V(3, 0, 0), V(3, 5, 0),
+          "with authentication on, a promotion that is sent to a follower times out (etcd#20757, never fixed in 3.4); "
+          "dhetcd sends it to the leader" },
+        { V(3, 5, 0), V(3, 5, 28),
+          "with authentication on, a promotion that is sent to a follower times out (etcd#20757, fixed in 3.5.28); "
+          "dhetcd sends it to the leader" },
+        { V(3, 5, 1), V(3, 5, 20),
+          "promotions are not written to the v3 store (etcd#19557, etcd#20793), so etcd may not start after an upgrade "
+          "to 3.6; upgrade to the newest 3.5 first" },
+};
+
+void version_hazards(const char *version, json_t *list) {
+        unsigned number = version_number(version);
+
+        for (size_t i = 0; i < ELEMENTSOF(hazards); i++)
+                if (number >= hazards[i].from && number < hazards[i].before) {
+                        _cleanup_free_ char *text = format("etcd %s: %s", version, hazards[i].text);
+
+                        (void) json_array_append_new(list, json_string(text ?: hazards[i].text));
+                }
+}

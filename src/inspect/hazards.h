@@ -1,0 +1,7 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "basic/json-util.h"
+
+/* Appends to `list` what is known to go wrong with this version of etcd, as sentences. */
+void version_hazards(const char *version, json_t *list);
