@@ -85,9 +85,8 @@ int verb_schedule(int argc, char **argv);
 int verb_unschedule(int argc, char **argv);
 int verb_trust(int argc, char **argv);
 int verb_cnf(int argc, char **argv);
-int verb_start(int argc, char **argv); /* of every kind of job that has a synopsis in job-kind.c */
+int verb_start(int argc, char **argv); /* of every kind of job that has a synopsis in its traits */
 int verb_backup(int argc, char **argv);
-int verb_restore(int argc, char **argv);
 
 /* client.c: org.dhetcd1.Manager of this host. These print failures to standard error and return an exit code. */
 int client_open(sd_bus **ret);

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What can stand on the command line: the verbs (dhetcd.c, job-kind.c) and their options (options.c). It is parsed,
- * shown by --help and completed in shells out of these tables alone. */
+/* What can stand on the command line: the verbs (dhetcd.c) and their options (options.c), to which the traits of each
+ * kind of job add their own. It is parsed, shown by --help and completed in shells out of these tables alone. */
 
 #include <stdbool.h>
+
+/* The kind of job that "plan NODE" and "schedule NODE" are about. */
+#define DEFAULT_KIND "add"
 
 /* The word that is being typed, for completion. */
 typedef struct Typed {
@@ -43,6 +46,14 @@ typedef struct Verb {
         Offer *offer;                /* what an argument can be; NULL: cannot be known */
 } Verb;
 
+/* Which kinds of job add their verbs to those of an option. */
+typedef enum OptionKinds {
+        KINDS_NONE,
+        KINDS_ALL,
+        KINDS_CONFIRMED,   /* those whose verb asks for confirmation */
+        KINDS_WITH_OPTION, /* those whose traits list the option, by `request` or else by `name` */
+} OptionKinds;
+
 typedef struct Option {
         const char *name;
         const char *verbs;   /* which take it, separated by spaces; NULL: all */
@@ -55,9 +66,13 @@ typedef struct Option {
         Offer *offer;        /* else what the value can be; NULL: cannot be known */
         int (*parse)(const char *s);
         char letter;
+        OptionKinds kinds;
 } Option;
 
-extern const Option options[]; /* the last has no name */
+/* Set by options_collect(). Options of the same verbs are adjacent, and the last has no name. */
+extern const Option *options;
+
+int options_collect(const Verb *verbs); /* the last verb has no name */
 
 /* Returns whether a word is in a space-separated list. */
 bool has_word(const char *words, const char *word);

@@ -33,8 +33,8 @@ static const Verb own_verbs[] = {
         { "list", 0, 0, verb_list, "list", "List the jobs (the default)" },
         { "add", 1, -1, verb_add, "add NODE...", "Add hosts to the etcd cluster", offer_nodes },
         { "cluster", 0, 0, verb_cluster, "cluster", "Show the members of the cluster and their status" },
-        { "plan", 1, -1, verb_plan, "plan NODE...",
-          "Show what \"add\" would do; also: plan remove|replace|defrag|renew ...", offer_for_plan },
+        { "plan", 1, -1, verb_plan, "plan NODE...", "Show what \"add\" would do; for another job: plan VERB ...",
+          offer_for_plan },
         { "check", 1, -1, verb_plan, "check NODE...", "The same as plan", offer_for_plan },
         { "doctor", 0, 0, verb_doctor, "doctor", "Find problems, and show the commands that fix them" },
         { "schedule", 0, -1, verb_schedule, "schedule NODE...",
@@ -44,8 +44,6 @@ static const Verb own_verbs[] = {
         { "report", 1, 1, verb_report, "report JOB", "Write a report of a job as one HTML page", offer_jobs },
         { "backup", 0, 1, verb_backup, "backup [BACKUP]",
           "Save etcd's data and configuration; --list, --export, --verify", offer_snapshots },
-        { "restore", 1, 2, verb_restore, "restore BACKUP [JOB]",
-          "Restore the whole cluster from a job's backup or a file", offer_snapshots },
         { "watch", 0, 1, verb_watch, "watch [JOB]", "Follow a job to its end", offer_jobs },
         { "cancel", 1, 1, verb_cancel, "cancel JOB", "Cancel a job, and roll back its changes", offer_open_jobs },
         { "rollback", 1, 1, verb_rollback, "rollback JOB", "Undo a finished addition, and remove its nodes again",
@@ -63,22 +61,28 @@ static const Verb own_verbs[] = {
 /* Those above, then one for each kind of job that has a synopsis. The last has no name. */
 static Verb verbs[ELEMENTSOF(own_verbs) + JOB_KINDS_COUNT + 1];
 
+static Verb verb_of_kind(const JobKind *kind) {
+        Verb v = { .name = kind->name, .run = verb_start, .synopsis = kind->synopsis, .help = kind->help };
+
+        if (kind->takes_backup) {
+                v.min = 1;
+                v.max = 2;
+                v.offer = offer_snapshots;
+                return v;
+        }
+
+        v.min = (kind->nodes_max > 0) + (job_find_option(kind, "old") != NULL);
+        v.max = kind->nodes_max > 1 ? -1 : v.min;
+        v.offer = offer_nodes;
+        return v;
+}
+
 static void collect_verbs(void) {
         Verb *next = mempcpy(verbs, own_verbs, sizeof(own_verbs));
 
-        FOREACH_JOB_KIND (kind) {
-                const JobKind *t = kind;
-                int addresses = (t->nodes_max > 0) + (job_find_option(kind, "old") != NULL);
-
-                if (t->synopsis)
-                        *next++ = (Verb){ .name = t->name,
-                                          .min = addresses,
-                                          .max = t->nodes_max > 1 ? -1 : addresses,
-                                          .run = verb_start,
-                                          .synopsis = t->synopsis,
-                                          .help = t->help,
-                                          .offer = offer_nodes };
-        }
+        FOREACH_JOB_KIND (kind)
+                if (kind->synopsis)
+                        *next++ = verb_of_kind(kind);
 }
 
 /* One line of --help, or two where the first part is too long. */
@@ -131,12 +135,9 @@ static void help(void) {
 
 /* What is done with this host's own files, and not by its dhetcdd. */
 static bool is_local(const char *verb) {
-        static const char *const local[] = { "config", "report", "rescue", "trust", "cnf", "install", "grow" };
+        const JobKind *kind = job_kind_from_string(verb);
 
-        for (size_t i = 0; i < ELEMENTSOF(local); i++)
-                if (streq(local[i], verb))
-                        return true;
-        return false;
+        return has_word("config report trust cnf", verb) || (kind && kind->local);
 }
 
 static int check_host_for_verb(const char *verb) {
@@ -299,6 +300,9 @@ int main(int argc, char **argv) {
 
         (void) setlocale(LC_ALL, "");
         collect_verbs();
+        if (options_collect(verbs) < 0)
+                return client_fail(-ENOMEM);
+
         k = options_parse(argc, argv);
         if (k != EXIT_DONE)
                 return k;

@@ -31,7 +31,6 @@ cli_sources = files(
   'verbs/verb-list.c',
   'verbs/verb-plan.c',
   'verbs/verb-report.c',
-  'verbs/verb-restore.c',
   'verbs/verb-schedule.c',
   'verbs/verb-show.c',
   'verbs/verb-start.c',

@@ -2,14 +2,17 @@
 
 /* The options of the command line: what they set, and which verbs take them. */
 
+#include <assert.h>
 #include <getopt.h>
 
+#include "basic/pool.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
+#include "kinds/kinds.h"
 #include "v0.h"
 
-#define REQUEST "add plan check rehearse schedule grow replace" /* what asks for an addition, or would */
+#define OPTIONS_MAX 128U
 #define FIRST_KEY 0x100 /* of those without a letter; then by their place in the table */
 
 static int parse_json_mode(const char *s) {
@@ -21,58 +24,39 @@ static int parse_role(const char *s) {
         return strv_append(&args.roles, s);
 }
 
-/* In the order of --help, where those for the same verbs stand below one heading. */
-const Option options[] = {
-        { "no-wait", REQUEST, NULL, "Refuse if another job is running or queued (exit code 75)", .clear = &args.wait,
-          .request = "wait" },
-        { "restart", REQUEST, "WHEN", "Restart members if \"needed\", or \"always\" as on the vendor's page",
-          .request = "restart", .values = "needed always" },
-        { "move-data-aside", REQUEST, NULL, "Move existing etcd data on the new node aside",
-          .request = "move-data-aside" },
-        { "require-odd", REQUEST, NULL, "Refuse if the cluster would have an even number of members",
-          .request = "require-odd" },
-        { "until", REQUEST, "HH:MM", "Roll back unless all nodes are promoted by this time", .text = &args.until },
-        { "no-block",
-          "add rehearse remove replace rollback recover rescue doctor install grow restore backup defrag renew", NULL,
-          "Do not wait for the job to end; print its ID", .clear = &args.block },
+/* An option that only passes a value on to a job is in the traits of its kind instead. */
+static const Option own_options[] = {
+        { "no-wait", "", NULL, "Refuse if another job is running or queued (exit code 75)", .clear = &args.wait,
+          .request = "wait", .kinds = KINDS_WITH_OPTION },
+        { "until", "", "HH:MM", "Roll back unless all nodes are promoted by this time", .text = &args.until,
+          .kinds = KINDS_WITH_OPTION },
+        { "no-block", "rollback recover doctor", NULL, "Do not wait for the job to end; print its ID",
+          .clear = &args.block, .kinds = KINDS_ALL },
         { "on", "schedule", "DATE", "The date, in the format of systemd.time(7): \"Sat 02:00\"", .text = &args.on },
         { "retry", "schedule", NULL, "Try again at each such date until the addition succeeds", .set = &args.retry,
           .request = "retry" },
         { "rehearse", "schedule", NULL, "Rehearse the addition first; schedule it only if that succeeds",
           .set = &args.rehearse },
         { "no-check", "schedule", NULL, "Skip the checks now; they still run at the date", .clear = &args.check },
-        { "force", "rollback defrag renew plan check", NULL,
-          "Proceed even if files were changed, little is gained, or the issuer differs", .set = &args.force,
-          .request = "force" },
-        { "compact", "defrag plan check", NULL, "Discard the history of all keys first", .request = "compact" },
-        { "first-phase", "renew plan check", NULL, "Stop once all members and clients trust the new certificates",
-          .request = "first-phase" },
-        { "continue", "renew plan check", NULL, "Continue after the first phase, once all clients have the new files",
-          .request = "continue" },
+        { "force", "rollback", NULL, "Proceed even if files were changed, little is gained, or the issuer differs",
+          .set = &args.force, .request = "force", .kinds = KINDS_WITH_OPTION },
         { "all", "recover", NULL, "Recover all jobs that a crash left unfinished", .set = &args.all },
         { "takeover", "recover", NULL, "Take over the job of a host that is permanently lost", .set = &args.takeover },
         { "without", "recover", "ADDRESS", "Continue without a host that is permanently lost", .text = &args.without,
           .offer = offer_nodes },
-        { "yes-i-lose-quorum", "rescue", NULL, "Carry out the rescue; without this, only the plan is shown",
-          .request = "yes-i-lose-quorum" },
         { "from-snapshot", "rescue", "JOB|FILE", "Restore a backup instead of using this member's data",
           .text = &args.from_snapshot, .offer = offer_snapshots },
-        { "others-are-off", "restore plan check", NULL,
-          "Restore although most members do not answer, because they are off", .request = "others-are-off" },
         { "export", "backup", "FILE", "Write a new backup, or a job's, as one archive; \"-\": to standard output",
           .text = &args.export, .offer = offer_files },
         { "verify", "backup", NULL, "Test a backup (default: the newest) in a throwaway etcd", .set = &args.verify },
         { "fix", "doctor", NULL, "Fix what is safe to fix, as one job", .set = &args.fix },
-        { "yes", "trust remove replace rollback defrag renew restore", NULL, "Do not ask for confirmation",
-          .set = &args.yes },
+        { "yes", "trust rollback", NULL, "Do not ask for confirmation", .set = &args.yes, .kinds = KINDS_CONFIRMED },
         { "list", "trust backup", NULL, "List the known host keys, or the backups", .set = &args.list },
         { "fingerprint", "trust", "FP", "Accept only the key with this fingerprint (SHA256:...), without asking",
           .text = &args.fingerprint },
         { "remove", "trust", NULL, "Forget the keys of a host", .set = &args.remove },
-        { "installer-dir", "cnf install grow", "DIR", "The folder of the installer", .text = &args.installer_dir,
-          .offer = offer_folders },
-        { "expect", "install", "etcd-setup-check", "Count the installer's expected failure as a success",
-          .request = "expect", .values = "etcd-setup-check" },
+        { "installer-dir", "cnf", "DIR", "The folder of the installer", .text = &args.installer_dir,
+          .offer = offer_folders, .kinds = KINDS_WITH_OPTION },
         { "file", "cnf", "FILE", "Use this file instead of /etc/sysconfig/deephaven/cluster.cnf", .text = &args.file,
           .offer = offer_files },
         { "role", "cnf", "ROLE[=false]", "With add: a role of the new nodes besides ETCD, such as QUERY",
@@ -92,14 +76,119 @@ const Option options[] = {
         { "help", NULL, NULL, "Show this help", .set = &args.help, .letter = 'h' },
         { "version", NULL, NULL, "Show the version", .set = &args.version },
         /* Of 0.1.0. */
-        { "policy", REQUEST, "POLICY", .request = "policy", .values = "all keep" },
+        { "policy", "", "POLICY", .request = "policy", .values = "all keep", .kinds = KINDS_WITH_OPTION },
         /* For our own units. */
         { "unit", "add recover backup", .set = &args.unit },
         { "scheduled", "add", .set = &args.scheduled },
-        {},
 };
 
-static bool given[ELEMENTSOF(options)];
+static Option collected[OPTIONS_MAX];
+static bool given[OPTIONS_MAX];
+static Pool *collected_texts; /* kept until the program ends */
+const Option *options = collected;
+
+static bool kind_takes(const JobKind *kind, const Option *o) {
+        switch (o->kinds) {
+        case KINDS_ALL:
+                return true;
+        case KINDS_CONFIRMED:
+                return kind->removes || kind->confirm;
+        case KINDS_WITH_OPTION:
+                return job_find_option(kind, o->request ?: o->name);
+        default:
+                return false;
+        }
+}
+
+static bool verb_takes(const char *verb, const Option *o) {
+        const JobKind *own = job_kind_from_string(verb);
+
+        if (has_word(o->verbs, verb) || (own && kind_takes(own, o)))
+                return true;
+        if (o->kinds != KINDS_WITH_OPTION)
+                return false;
+        if (streq(verb, "schedule"))
+                return kind_takes(job_kind_from_string(DEFAULT_KIND), o);
+        if (!has_word("plan check", verb))
+                return false;
+
+        FOREACH_JOB_KIND (kind)
+                if (kind->previews && kind_takes(kind, o))
+                        return true;
+        return false;
+}
+
+static const char *list_verbs(const Option *o, const Verb *verbs) {
+        _cleanup_strv_ char **names = NULL;
+
+        for (const Verb *v = verbs; v->name; v++)
+                if (verb_takes(v->name, o) && strv_append(&names, v->name) < 0)
+                        return NULL;
+        return pool_take(&collected_texts, strv_join(names, " "));
+}
+
+static int collect(Option o, const Verb *verbs) {
+        size_t n, at = 0;
+
+        if (o.verbs) {
+                o.verbs = list_verbs(&o, verbs);
+                if (!o.verbs)
+                        return -ENOMEM;
+        }
+
+        for (n = 0; collected[n].name; n++) {
+                if (streq(collected[n].name, o.name)) /* several kinds share it */
+                        return 0;
+                if (streq(collected[n].verbs, o.verbs))
+                        at = n + 1;
+        }
+        assert(n + 1 < OPTIONS_MAX);
+
+        if (at == 0)
+                at = n;
+        memmove(collected + at + 1, collected + at, (n - at) * sizeof(Option));
+        collected[at] = o;
+        return 0;
+}
+
+static int collect_of_kind(const JobKind *kind, const Verb *verbs) {
+        for (const JobOption *j = kind->options; j && j->name; j++) {
+                Option o = { j->name, "", j->placeholder, j->help, .request = j->name, .kinds = KINDS_WITH_OPTION };
+                int r;
+
+                if (!j->help)
+                        continue;
+                for (size_t i = 0; i < ELEMENTSOF(own_options); i++)
+                        assert(!streq(own_options[i].name, j->name));
+
+                if (j->values[0]) {
+                        o.values = pool_take(&collected_texts, strv_join((char *const *) j->values, " "));
+                        if (!o.values)
+                                return -ENOMEM;
+                }
+
+                r = collect(o, verbs);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int options_collect(const Verb *verbs) {
+        int r;
+
+        FOREACH_JOB_KIND (kind) {
+                r = collect_of_kind(kind, verbs);
+                if (r < 0)
+                        return r;
+        }
+        for (size_t i = 0; i < ELEMENTSOF(own_options); i++) {
+                r = collect(own_options[i], verbs);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
 
 static int key_of(size_t i) {
         return options[i].letter ?: FIRST_KEY + (int) i;
@@ -132,7 +221,7 @@ static int use(const Option *o) {
 }
 
 int option_next(int argc, char **argv, const Option **ret) {
-        struct option long_options[ELEMENTSOF(options)] = {};
+        struct option long_options[OPTIONS_MAX] = {};
         size_t i;
         int c;
 

@@ -14,7 +14,14 @@ typedef struct JobOption {
         char type;             /* D-Bus: 'b', 's', or 't' for microseconds */
         const char *values[3]; /* the only strings that are allowed; none: any */
         bool required;
+        const char *help, *placeholder; /* see JOB_FLAG() */
 } JobOption;
+
+/* An option that is also one of the kind's verb, as --NAME or --NAME=PLACEHOLDER, with its line of --help. */
+/* clang-format off */
+#define JOB_FLAG(name, text) { name, 'b', .help = (text) }
+#define JOB_VALUE(name, word, text, ...) { name, 's', .placeholder = (word), .help = (text), __VA_ARGS__ }
+/* clang-format on */
 
 #define JOB_OPTIONS(...) ((const JobOption[]){ __VA_ARGS__, {} })
 
@@ -31,10 +38,22 @@ typedef struct JobKind {
         bool queues;        /* it waits for other jobs, instead of being refused */
         bool previews;      /* "dhetcd plan" shows what it would do */
 
+        bool ignores_stuck;   /* it is begun although a stuck job has locked this host */
+        bool cancels_late;    /* canceling stops its worker even after the point of no return */
+        bool is_backup;       /* its successes are the backups that KeepBackups= and the metrics count */
+        bool routine;         /* it may run every night, so its records do not displace those of other kinds */
+        bool any_backup_path; /* callers other than root may name a backup by its path */
+        bool takes_backup;    /* the arguments of its verb are BACKUP [JOB] */
+        bool local;           /* its verb names files of this host, so it refuses --host */
+
         const char *doing;   /* "adding etcd node"; for job_phrase(), like the next one */
         const char *noun;    /* "addition of etcd node" */
         const char *job_did; /* how a job ended well, "added to the etcd cluster" */
+        const char *already; /* the same if it had nothing to add, and skipped the step "lock" */
         const char *confirm; /* on a terminal the verb shows the plan and this sentence, and asks; NULL: it does not */
+
+        /* With `leaves_out`: the last text of the stuck job that `job` has ended. Caller frees. */
+        char *(*stuck_job_text)(const char *job);
 
         const char *synopsis, *help; /* of a verb that only starts it; NULL if its verb does more, in cli/dhetcd.c */
 } JobKind;

@@ -25,16 +25,12 @@ int request_backup(const char *name) {
 }
 
 /* The words are kept for the command that a plan ends with. */
-int request_restore(char **words) {
-        bool others_are_off = json_object_get(args.options, "others-are-off");
-
+int request_backup_and_job(const char *verb, char **words) {
         if (!words[0] || strv_length(words) > 2) {
-                fprintf(stderr, "dhetcd: Usage: dhetcd [plan] restore BACKUP [JOB]\n");
+                fprintf(stderr, "dhetcd: Usage: dhetcd [plan] %s BACKUP [JOB]\n", verb);
                 return EXIT_USAGE;
         }
 
-        if (others_are_off && strv_append(&args.request, "--others-are-off") < 0)
-                return client_fail(-ENOMEM);
         STRV_FOREACH (word, words)
                 if (strv_append(&args.request, *word) < 0)
                         return client_fail(-ENOMEM);

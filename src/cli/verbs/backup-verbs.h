@@ -6,8 +6,8 @@
 /* Puts a job's ID or a file into the request, as the backup that the job is about. */
 int request_backup(const char *name);
 
-/* Puts the words BACKUP [JOB] of a restore into the request. */
-int request_restore(char **words);
+/* Puts the arguments BACKUP [JOB] of a verb into the request. */
+int request_backup_and_job(const char *verb, char **words);
 
 /* backup-export.c: dhetcd backup --export=FILE [JOB] */
 int backup_export_verb(const char *job);

@@ -5,6 +5,7 @@
 #include "backup-verbs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "cli/command-line.h"
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"
@@ -158,25 +159,20 @@ static void print_hazards(const json_t *hazards) {
 
 /* As it was requested, with its options. */
 static void print_command(const char *kind, const json_t *v) {
-        _cleanup_free_ char *nodes = json_join(json_object_get(v, "nodes"), " "),
-                            *options = strv_join(args.request, " ");
+        _cleanup_free_ char *nodes = json_join(json_object_get(v, "nodes"), " "), *given = strv_join(args.request, " ");
 
-        if (streq(kind, "restore")) { /* its arguments are among the options */
-                printf("Nothing was changed. To do it: dhetcd restore %s\n", options ?: "BACKUP");
-                return;
-        }
         if (job_kind_from_string(kind)->nodes_max == 0) {
-                printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", options ?: "");
+                printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", given ?: "");
                 return;
         }
 
-        printf("Nothing was changed. To do it: dhetcd %s %s%s%s%s%s\n", kind, options ?: "", args.request ? " " : "",
+        printf("Nothing was changed. To do it: dhetcd %s %s%s%s%s%s\n", kind, given ?: "", args.request ? " " : "",
                args.old ?: "", args.old ? " " : "", nodes ?: "NODE");
 }
 
 /* While another job runs; all others are refused then. */
 static bool would_wait(const char *kind) {
-        return args.wait && streq(kind, "add");
+        return args.wait && job_kind_from_string(kind)->queues;
 }
 
 static int print_plan(const char *kind, const json_t *v, const char *running, PlanUse use) {
@@ -246,29 +242,39 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         return show_plan(kind, v, r >= 0 ? running : "", use);
 }
 
-static int plan_restore(char **words) {
-        int k = request_restore(words);
-
-        return k == EXIT_DONE ? plan_job("restore", NULL, 0, PLAN_SHOW) : k;
+static int plan_usage(void) {
+        fputs("dhetcd: Usage: dhetcd plan [" DEFAULT_KIND "] NODE...", stderr);
+        FOREACH_JOB_KIND (kind)
+                if (kind->previews && kind->synopsis)
+                        fprintf(stderr, ", plan %s", kind->synopsis);
+        fputc('\n', stderr);
+        return EXIT_USAGE;
 }
 
-/* "plan NODE…" is of "add". */
 int verb_plan(int argc, char **argv) {
-        const JobKind *kind = job_kind_from_string(argv[1]);
-        bool named = kind, replaces = named && job_find_option(kind, "old");
-        bool takes_nodes = !named || kind->nodes_max > 0;
+        const JobKind *named = job_kind_from_string(argv[1]), *kind = named ?: job_kind_from_string(DEFAULT_KIND);
+        char **words = argv + (named ? 2 : 1);
 
-        if (streq(argv[1], "restore"))
-                return plan_restore(argv + 2);
-        if (argc < 1 + named + replaces + takes_nodes || (replaces && argc > 4) || (!takes_nodes && argc > 2) ||
-            (named && !kind->previews)) {
-                fprintf(stderr, "dhetcd: Usage: dhetcd plan [add] NODE..., plan remove NODE, plan replace OLD NEW, "
-                                "plan restore BACKUP, plan defrag or plan renew\n");
-                return EXIT_USAGE;
+        if (!kind->previews)
+                return plan_usage();
+
+        if (kind->takes_backup) {
+                int k = request_backup_and_job(kind->name, words);
+                if (k != EXIT_DONE)
+                        return k;
+
+                return plan_job(kind->name, NULL, 0, PLAN_SHOW);
         }
-        if (replaces) {
-                args.old = argv[2];
+
+        if (job_find_option(kind, "old")) {
+                if (strv_length(words) != 2)
+                        return plan_usage();
+
+                args.old = *words++;
                 request_set("old", json_string(args.old));
         }
-        return plan_job(named ? argv[1] : "add", argv + 1 + named + replaces, 0, PLAN_SHOW);
+        if ((kind->nodes_max > 0) != (words[0] != NULL))
+                return plan_usage();
+
+        return plan_job(kind->name, words, 0, PLAN_SHOW);
 }

@@ -10,6 +10,7 @@
 #include "basic/time-of-day.h"
 #include "calendar.h"
 #include "cli/cli.h"
+#include "cli/command-line.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
 #include "cli/rehearsal.h"
@@ -174,7 +175,7 @@ int verb_schedule(int argc, char **argv) {
                 return EXIT_FAILED;
         }
 
-        k = args.check ? plan_job("add", argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
+        k = args.check ? plan_job(DEFAULT_KIND, argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
 

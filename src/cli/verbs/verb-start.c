@@ -2,6 +2,7 @@
 
 /* The verbs that ask for a job, then stay with it. */
 
+#include "backup-verbs.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
@@ -73,6 +74,13 @@ int verb_start(int argc, char **argv) {
         const JobKind *kind = job_kind_from_string(argv[0]);
         char **nodes = argv + 1;
 
+        if (kind->takes_backup) {
+                int k = request_backup_and_job(kind->name, nodes);
+                if (k != EXIT_DONE)
+                        return k;
+
+                nodes = NULL;
+        }
         if (job_find_option(kind, "installer-dir")) {
                 if (!args.installer_dir) {
                         fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");

@@ -14,4 +14,5 @@ const JobKind kind_add = {
         .doing = "adding etcd node",
         .noun = "addition of etcd node",
         .job_did = "added to the etcd cluster",
+        .already = ADDITION_ALREADY,
 };

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The options of every kind that adds nodes. */
+/* What the kinds that add nodes have in common. */
+
+#define ADDITION_ALREADY "already in the etcd cluster; nothing was changed"
+
 /* clang-format off */
-#define ADDITION_OPTIONS                                \
-        { "wait", 'b' },                                \
-        { "restart", 's', { "needed", "always" } },     \
-        { "move-data-aside", 'b' },                     \
-        { "require-odd", 'b' },                         \
-        { "wait-timeout", 't' },                        \
-        { "policy", 's', { "all", "keep" } },           \
-        { "until", 's' },                               \
+#define ADDITION_OPTIONS                                                                                               \
+        JOB_VALUE("restart", "WHEN", "Restart members if \"needed\", or \"always\" as on the vendor's page",           \
+                  .values = { "needed", "always" }),                                                                   \
+        JOB_FLAG("move-data-aside", "Move existing etcd data on the new node aside"),                                  \
+        JOB_FLAG("require-odd", "Refuse if the cluster would have an even number of members"),                         \
+        { "wait", 'b' },                                                                                               \
+        { "wait-timeout", 't' },                                                                                       \
+        { "policy", 's', { "all", "keep" } },                                                                          \
+        { "until", 's' },                                                                                              \
         { "window", 't' }
 /* clang-format on */

@@ -2,11 +2,17 @@
 
 #include "protocol/job-kind.h"
 
+static const JobOption options[] = {
+        JOB_FLAG("compact", "Discard the history of all keys first"),
+        { "force", 'b' },
+        {},
+};
+
 const JobKind kind_defrag = {
         .name = "defrag",
         .action = "org.dhetcd1.defrag",
         .previews = true,
-        .options = JOB_OPTIONS({ "compact", 'b' }, { "force", 'b' }),
+        .options = options,
         .doing = "defragmenting the members, from node",
         .noun = "defragmentation from node",
         .job_did = "defragmented the members",

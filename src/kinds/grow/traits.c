@@ -9,10 +9,13 @@ const JobKind kind_grow = {
         .action = "org.dhetcd1.install",
         .nodes_max = JOB_NODES_MAX,
         .adds = true,
+        .cancels_late = true,
+        .local = true,
         .options = JOB_OPTIONS(INSTALLER_OPTION, ADDITION_OPTIONS),
         .doing = "installing and adding etcd node",
         .noun = "installation and addition of etcd node",
         .job_did = "installed, and added to the etcd cluster",
+        .already = "installed; already in the etcd cluster, so no member was added",
         .synopsis = "grow NODE...",
         .help = "Edit cluster.cnf, run the installer, add the nodes, run the installer again",
 };

@@ -3,10 +3,19 @@
 #include "kinds/install/traits.h"
 #include "protocol/job-kind.h"
 
+static const JobOption options[] = {
+        INSTALLER_OPTION,
+        JOB_VALUE("expect", "etcd-setup-check", "Count the installer's expected failure as a success",
+                  .values = { "etcd-setup-check", "success" }),
+        {},
+};
+
 const JobKind kind_install = {
         .name = "install",
         .action = "org.dhetcd1.install",
-        .options = JOB_OPTIONS(INSTALLER_OPTION, { "expect", 's', { "etcd-setup-check", "success" } }),
+        .ignores_stuck = true,
+        .local = true,
+        .options = options,
         .doing = "running the Deephaven installer on node",
         .noun = "run of the Deephaven installer on node",
         .job_did = "the installer has run",

@@ -14,6 +14,7 @@ const JobKind kind_rehearse = {
         .doing = "rehearsing the addition of etcd node",
         .noun = "rehearsal of the addition of etcd node",
         .job_did = "rehearsed",
+        .already = ADDITION_ALREADY,
         .synopsis = "rehearse NODE...",
         .help = "Try an addition with the site's own scripts, without changing the cluster",
 };

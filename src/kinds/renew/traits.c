@@ -2,11 +2,18 @@
 
 #include "protocol/job-kind.h"
 
+static const JobOption options[] = {
+        JOB_FLAG("first-phase", "Stop once all members and clients trust the new certificates"),
+        JOB_FLAG("continue", "Continue after the first phase, once all clients have the new files"),
+        { "force", 'b' },
+        {},
+};
+
 const JobKind kind_renew = {
         .name = "renew",
         .action = "org.dhetcd1.renew",
         .previews = true,
-        .options = JOB_OPTIONS({ "first-phase", 'b' }, { "continue", 'b' }, { "force", 'b' }),
+        .options = options,
         .doing = "renewing the certificates, from node",
         .noun = "renewal of the certificates from node",
         .job_did = "renewed the certificates",

@@ -5,6 +5,7 @@
 const JobKind kind_repair = {
         .name = "repair",
         .action = "org.dhetcd1.repair",
+        .ignores_stuck = true,
         .doing = "repairing the cluster from node",
         .noun = "repair from node",
         .job_did = "fixed what the doctor found",

@@ -14,6 +14,7 @@ const JobKind kind_replace = {
         .doing = "replacing a member by etcd node",
         .noun = "replacement of a member by etcd node",
         .job_did = "added to the etcd cluster in place of another member",
+        .already = ADDITION_ALREADY,
         .synopsis = "replace OLD NEW",
         .help = "Replace a member, alive or dead, with a new node",
 };

@@ -1,14 +1,33 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/string-util.h"
 #include "protocol/job-kind.h"
+
+static const JobOption options[] = {
+        JOB_FLAG("others-are-off", "Restore although most members do not answer, because they are off"),
+        { "job", 's' },
+        { "from-snapshot", 's', .required = true },
+        {},
+};
+
+static char *stuck_job_text(const char *job) {
+        return format("job %s restored a backup instead; there is nothing left to recover", job);
+}
 
 const JobKind kind_restore = {
         .name = "restore",
         .action = "org.dhetcd1.restore",
         .leaves_out = true,
         .previews = true,
-        .options = JOB_OPTIONS({ "from-snapshot", 's', .required = true }, { "job", 's' }, { "others-are-off", 'b' }),
+        .ignores_stuck = true,
+        .takes_backup = true,
+        .options = options,
         .doing = "restoring a backup from node",
         .noun = "restore from node",
         .job_did = "restored the etcd cluster",
+        .stuck_job_text = stuck_job_text,
+        .confirm = "Every member of the etcd cluster gets the data of this backup. Later writes are no longer served, "
+                   "and Deephaven's processes must be restarted.",
+        .synopsis = "restore BACKUP [JOB]",
+        .help = "Restore the whole cluster from a job's backup or a file",
 };
