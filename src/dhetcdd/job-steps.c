@@ -27,25 +27,24 @@ static const struct {
         { "snapshot", NULL, NULL },
 };
 
-static int read_record(json_t *step, const json_t *record, const char *state, const char *time) {
-        json_t *when = json_object_get(record, "time"), *digests = json_object_get(record, "digests");
-
+static int read_record(json_t *step, const TxnRecord *record, const char *state, const char *time) {
         if ((state && json_object_set_new(step, "state", json_string(state)) < 0) ||
-            (time && when && json_object_set(step, time, when) < 0) ||
-            (json_get_string(record, "why") && json_object_set(step, "why", json_object_get(record, "why")) < 0) ||
-            (json_is_object(digests) && json_object_update(json_object_get(step, "hosts"), digests) < 0))
+            (time && json_object_set_new(step, time, json_integer(record->time)) < 0) ||
+            (record->why && json_object_set_new(step, "why", json_string(record->why)) < 0) ||
+            (json_is_object(record->digests) &&
+             json_object_update(json_object_get(step, "hosts"), (json_t *) record->digests) < 0))
                 return -ENOMEM;
         return 0;
 }
 
-static int set_steps(json_t *steps, const char *state, const char *time, const json_t *record) {
+static int set_steps(json_t *steps, const char *state, const char *time, const TxnRecord *record) {
         json_t *step;
         size_t i;
 
         json_array_foreach (steps, i, step)
                 if (!streq(json_get_string(step, "state"), "skipped") &&
                     (json_object_set_new(step, "state", json_string(state)) < 0 ||
-                     json_object_set_new(step, time, json_integer(json_get_integer(record, "time", 0))) < 0))
+                     json_object_set_new(step, time, json_integer(record->time)) < 0))
                         return -ENOMEM;
         return 0;
 }
@@ -67,8 +66,8 @@ static int keep_steps(json_t *steps) {
 }
 
 /* The undo is of all steps that were begun, and complete when the job ends as rolled back. */
-static int read_undo(json_t *steps, const json_t *record, const char *type) {
-        const char *end = streq(type, "end") ? json_get_string(record, "state") : NULL;
+static int read_undo(json_t *steps, const TxnRecord *record, const char *type) {
+        const char *end = streq(type, "end") ? record->state : NULL;
 
         if (streq(type, "undo"))
                 return set_steps(steps, "undoing", "undo_usec", record);
@@ -77,13 +76,14 @@ static int read_undo(json_t *steps, const json_t *record, const char *type) {
         return streq(end, "refused") || streq(end, "failed") ? keep_steps(steps) : 0;
 }
 
-json_t *job_steps(const json_t *records) {
+json_t *job_steps(const TxnRecords *records) {
         _cleanup_json_ json_t *steps = json_array();
-        json_t *record;
-        size_t i;
 
-        json_array_foreach ((json_t *) records, i, record) {
-                const char *type = json_get_string(record, "type"), *name = json_get_string(record, "step");
+        if (!records)
+                return TAKE_PTR(steps);
+
+        FOREACH_ITEM (record, records, items) {
+                const char *type = record->type, *name = record->step;
 
                 if (read_undo(steps, record, type) < 0)
                         return NULL;

@@ -7,6 +7,6 @@
  * state is "running", "done", "skipped", "failed", "undoing" or "undone"; what has not happened is null. "hosts"
  * are those it changes, with the hash of what each had before. NULL on OOM. */
 
-#include "basic/json-util.h"
+#include "txn/txn-log.h"
 
-json_t *job_steps(const json_t *records);
+json_t *job_steps(const TxnRecords *records);

@@ -53,7 +53,8 @@ static json_t *hosts_to_json(const Job *j, const json_t *plan, const json_t *mem
 json_t *job_view(const Job *j, const char *jobs_dir) {
         _cleanup_free_ char *unit = job_unit_name(j), *dir = job_dir(j, jobs_dir), *reason = NULL, *error = NULL,
                             *unreadable = NULL;
-        _cleanup_json_ json_t *records = NULL, *plan = NULL, *more = NULL, *view = job_to_json(j);
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        _cleanup_json_ json_t *plan = NULL, *more = NULL, *view = job_to_json(j);
         TxnState state;
         int r;
 

@@ -293,7 +293,7 @@ int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) {
 int job_check_records(const Job *j, const char *jobs_dir, char **reterr) {
         static const char *const names[] = { "plan.json", DHETCD_CHANGES_FILE, JOB_LOST_HOSTS_FILE };
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
         if (!dir)
                 return -ENOMEM;
@@ -314,7 +314,7 @@ char *job_dir(const Job *j, const char *jobs_dir) {
 
 int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, char **reterr) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir), *reason = NULL;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         const char *why, *advice;
         int r;
 

@@ -82,14 +82,13 @@ static void put_result(FILE *f, const Job *j) {
 
 static void count_steps(const char *dir, Steps *s) {
         static const char *const words[] = { "done", "commit", "intent", "undo-failed" };
-        _cleanup_json_ json_t *records = NULL;
-        json_t *record;
-        size_t i, *const counts[] = { &s->done, &s->done, &s->begun, &s->undo_failed };
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        size_t *const counts[] = { &s->done, &s->done, &s->begun, &s->undo_failed };
 
         if (txn_log_read(dir, &records, NULL, NULL) < 0)
                 return; /* there is none yet, or the job itself says what is wrong with it */
-        json_array_foreach (records, i, record) {
-                const char *type = json_get_string(record, "type");
+        FOREACH_ITEM (record, records, items) {
+                const char *type = record->type;
 
                 for (size_t k = 0; k < ELEMENTSOF(words); k++)
                         *counts[k] += streq(type, words[k]);

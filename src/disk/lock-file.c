@@ -8,36 +8,45 @@
 #include "basic/json-file.h"
 #include "basic/string-util.h"
 
+/* clang-format off */
+DEFINE_RECORD(HostLock, lock_file,
+        FIELD(job),
+        FIELD(coordinator),
+        FIELD(since_usec),
+        FIELD(holder));
+
+DEFINE_RECORD(HostOutcome, outcome_file,
+        FIELD(outcome, .required = true),
+        FIELD(by),
+        FIELD(time_usec));
+/* clang-format on */
+
 void host_lock_done(HostLock *lock) {
-        free(lock->job);
-        free(lock->coordinator);
+        lock_file_done(lock);
 }
 
 int host_lock_read(HostLock *ret, char **reterr) {
-        _cleanup_json_ json_t *json = NULL;
-        const char *job, *coordinator;
+        _cleanup_(lock_file_done) HostLock lock = {};
         int r;
 
-        r = json_file_read(HOST_LOCK_PATH, &json, reterr);
+        r = lock_file_load(HOST_LOCK_PATH, &lock, reterr);
         if (r == -ENOENT)
                 return 0;
         if (r < 0 && r != -EBADMSG)
                 return r;
-        job = json_get_string(json, "job");
-        coordinator = json_get_string(json, "coordinator");
-        if (job && !coordinator && json_get_string(json, "holder"))
+        if (lock.job && !lock.coordinator && lock.holder)
                 return fail(reterr, -EBADMSG,
                             "this host is locked by job %s of %s, which only dhetcd 0.1.0 can end; on that host, see: "
                             "dhetcd show %s",
-                            job, json_get_string(json, "holder"), job);
-        if (!job || !coordinator)
+                            lock.job, lock.holder, lock.job);
+        if (!lock.job || !lock.coordinator)
                 return fail(reterr, -EBADMSG,
                             "%s is damaged; if no job is running (see \"dhetcd list\" on all hosts), remove it",
                             HOST_LOCK_PATH);
-        *ret = (HostLock){ .job = strdup(job),
-                           .coordinator = strdup(coordinator),
-                           .since_usec = (uint64_t) json_get_integer(json, "since_usec", 0) };
-        return ret->job && ret->coordinator ? 1 : -ENOMEM;
+
+        *ret = lock;
+        lock.pool = NULL;
+        return 1;
 }
 
 char *host_plan_path(const char *job) {
@@ -49,6 +58,17 @@ json_t *host_plan_read(const char *job) {
         json_t *plan = NULL;
 
         return json_file_read(path, &plan, NULL) >= 0 ? plan : NULL;
+}
+
+char *host_outcome_path(const char *job) {
+        return format("%s/%s/outcome.json", DHETCD_HOST_DIR, job);
+}
+
+bool host_outcome_find(const char *job, HostOutcome *ret) {
+        _cleanup_free_ char *path = host_outcome_path(job);
+
+        *ret = (HostOutcome){};
+        return outcome_file_load(path, ret, NULL) != -ENOENT;
 }
 
 json_t *host_outcome_read(const char *job) {

@@ -5,15 +5,18 @@
 
 #include <stdint.h>
 
-#include "basic/json-util.h"
 #include "basic/names.h"
+#include "basic/record.h"
 
 #define HOST_LOCK_PATH DHETCD_HOST_DIR "/lock.json"
 
 typedef struct HostLock {
-        char *job, *coordinator;
+        Pool *pool;
+        const char *job, *coordinator;
         uint64_t since_usec;
+        const char *holder; /* 0.1.0 wrote this in place of the coordinator */
 } HostLock;
+DECLARE_RECORD(HostLock, lock_file);
 
 void host_lock_done(HostLock *lock);
 int host_lock_read(HostLock *ret, char **reterr) _must_check_; /* 1 if locked, 0 if not */
@@ -25,6 +28,20 @@ json_t *host_plan_read(const char *job); /* NULL where there is none, or it cann
 /* A note in the log of a job that was taken over: {"from": ADDRESS} where it is worked on since, {"by": ADDRESS,
  * "outcome": …} on its own host. */
 #define JOB_TAKEOVER_NOTE "taken-over"
+
+/* How a job ended on this host. */
+typedef struct HostOutcome {
+        Pool *pool;
+        const char *outcome;
+        const char *by; /* the address of the host that ended the job */
+        uint64_t time_usec;
+} HostOutcome;
+DECLARE_RECORD(HostOutcome, outcome_file);
+
+char *host_outcome_path(const char *job);
+
+/* Returns whether the job has ended here. An unreadable record counts as an end, and leaves *ret empty. */
+bool host_outcome_find(const char *job, HostOutcome *ret);
 
 /* How the job ended here: { "outcome", "by": ADDRESS, "time_usec" }; NULL where it has not. One that cannot be read is
  * an outcome nobody knows, {}: nothing may be done any more. */

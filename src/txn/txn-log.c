@@ -21,11 +21,56 @@
 struct TxnLog {
         int fd;
         char *path;
-        json_t *records;
+        TxnRecords *records;
         char sum[SUM_DIGITS + 1]; /* of the newest record */
         size_t size;              /* of all records */
         bool torn;                /* a write failed: what follows them in the file is unknown */
 };
+
+/* clang-format off */
+DEFINE_RECORD(TxnRecord, txn_record,
+        FIELD(seq),
+        FIELD(type, .required = true),
+        FIELD(time),
+        FIELD(step),
+        FIELD(state),
+        FIELD(why),
+        FIELD(cause),
+        FIELD(advice),
+        FIELD(error, .key = "errno", .empty = EMPTY_OMIT),
+        FIELD(digests),
+        FIELD(key),
+        FIELD(value),
+        FIELD(format, .empty = EMPTY_OMIT));
+/* clang-format on */
+
+TxnRecords *txn_records_free(TxnRecords *records) {
+        if (!records)
+                return NULL;
+        pool_free(records->pool);
+        free(records->items);
+        free(records);
+        return NULL;
+}
+
+int txn_records_add(TxnRecords *records, json_t *json) {
+        TxnRecord *items;
+        int r;
+
+        items = reallocarray(records->items, records->n_items + 1, sizeof(TxnRecord));
+        if (!items)
+                return -ENOMEM;
+        records->items = items;
+        if (!pool_take_json(&records->pool, json_incref(json)))
+                return -ENOMEM;
+
+        r = record_read(txn_record_type(), json, &records->pool, items + records->n_items, NULL);
+        if (r < 0)
+                return r;
+
+        records->n_items++;
+        return 0;
+}
 
 static char *log_path(const char *dir) {
         return format("%s/log.jsonl", dir);
@@ -117,9 +162,9 @@ static int fail_damaged_log(const char *path, json_int_t seq, char **reterr) {
 }
 
 /* Reads the whole text. *ret_good is the number of bytes that hold good records; fewer than `size` means a torn end. */
-static int parse_log(const char *path, const char *text, size_t size, json_t **ret, size_t *ret_good,
+static int parse_log(const char *path, const char *text, size_t size, TxnRecords **ret, size_t *ret_good,
                      char ret_sum[static SUM_DIGITS + 1], char **reterr) {
-        _cleanup_json_ json_t *records = json_array();
+        _cleanup_(txn_records_freep) TxnRecords *records = calloc(1, sizeof(TxnRecords));
         char sum[SUM_DIGITS + 1] = "";
         size_t good = 0;
         int r;
@@ -129,8 +174,8 @@ static int parse_log(const char *path, const char *text, size_t size, json_t **r
 
         while (good < size) {
                 const char *line = text + good, *end = memchr(line, '\n', size - good);
-                json_int_t seq = (json_int_t) json_array_size(records) + 1;
-                json_t *record = NULL;
+                json_int_t seq = (json_int_t) records->n_items + 1;
+                _cleanup_json_ json_t *record = NULL;
                 char next[SUM_DIGITS + 1];
 
                 r = end ? parse_line(line, (size_t) (end - line), sum, seq, &record, next) : -EBADMSG;
@@ -142,9 +187,12 @@ static int parse_log(const char *path, const char *text, size_t size, json_t **r
                                 break; /* the last record: what a crash leaves */
                         return r < 0 ? r : fail_damaged_log(path, seq, reterr);
                 }
-                if (json_array_append_new(records, record) < 0)
-                        return -ENOMEM;
                 r = record_take_format(record, path, reterr);
+                if (r < 0)
+                        return r;
+                r = txn_records_add(records, record);
+                if (r == -EBADMSG)
+                        return fail_damaged_log(path, seq, reterr);
                 if (r < 0)
                         return r;
                 memcpy(sum, next, sizeof(sum));
@@ -157,7 +205,7 @@ static int parse_log(const char *path, const char *text, size_t size, json_t **r
         return 0;
 }
 
-int txn_log_read(const char *dir, json_t **ret, bool *ret_torn, char **reterr) {
+int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, char **reterr) {
         _cleanup_free_ char *path = log_path(dir), *text = NULL;
         char sum[SUM_DIGITS + 1];
         size_t size = 0, good = 0;
@@ -246,27 +294,24 @@ TxnLog *txn_log_free(TxnLog *l) {
                 return NULL;
         closep(&l->fd);
         free(l->path);
-        json_decref(l->records);
+        txn_records_free(l->records);
         free(l);
         return NULL;
 }
 
-const json_t *txn_log_records(const TxnLog *l) {
+const TxnRecords *txn_log_records(const TxnLog *l) {
         return l->records;
 }
 
 /* Texts go into a file that is read with a limit. */
-static int cut_texts(json_t *record) {
-        static const char *const names[] = { "why", "cause", "advice" };
+static int cut_texts(TxnRecord *record, Pool **pool) {
+        const char **texts[] = { &record->why, &record->cause, &record->advice };
 
-        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                const char *text = json_get_string(record, names[i]);
-                _cleanup_free_ char *cut = NULL;
-
-                if (!text || strlen(text) <= TXN_TEXT_MAX)
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
+                if (!*texts[i] || strlen(*texts[i]) <= TXN_TEXT_MAX)
                         continue;
-                cut = text_limit(text, TXN_TEXT_MAX, /* printable= */ false);
-                if (!cut || json_object_set_new(record, names[i], json_string(cut)) < 0)
+                *texts[i] = pool_take(pool, text_limit(*texts[i], TXN_TEXT_MAX, /* printable= */ false));
+                if (!*texts[i])
                         return -ENOMEM;
         }
         return 0;
@@ -280,15 +325,25 @@ static bool same_text(const char *recorded, const char *text) {
 }
 
 /* The bytes of a record without its sum: everything up to the closing brace. */
-static int format_body(const TxnLog *l, const char *type, json_t *fields, json_t **ret_record, char **ret_body) {
+static int format_body(const TxnLog *l, const char *type, const TxnRecord *fields, json_t **ret_record,
+                       char **ret_body) {
         _cleanup_json_ json_t *record = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        TxnRecord next = fields ? *fields : (TxnRecord){};
         char *body;
+        int r;
 
-        record = json_pack("{sI ss sI}", "seq", (json_int_t) json_array_size(l->records) + 1, "type", type, "time",
-                           (json_int_t) now_real());
-        if (!record || (fields && json_object_update_missing(record, fields) < 0) || cut_texts(record) < 0)
-                return -ENOMEM;
-        if (l->size == 0 && json_object_set_new(record, "format", json_integer(RECORD_FORMAT)) < 0)
+        next.seq = (int64_t) l->records->n_items + 1;
+        next.type = type;
+        next.time = (int64_t) now_real();
+        if (l->size == 0)
+                next.format = RECORD_FORMAT;
+        r = cut_texts(&next, &pool);
+        if (r < 0)
+                return r;
+
+        record = record_write(txn_record_type(), &next);
+        if (!record)
                 return -ENOMEM;
         body = json_to_text(record, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_PRESERVE_ORDER);
         (void) json_object_del(record, "format");
@@ -301,7 +356,7 @@ static int format_body(const TxnLog *l, const char *type, json_t *fields, json_t
         return 0;
 }
 
-int txn_log_append(TxnLog *l, const char *type, json_t *fields, char **reterr) {
+int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) {
         _cleanup_json_ json_t *record = NULL;
         _cleanup_free_ char *body = NULL, *line = NULL;
         char sum[SUM_DIGITS + 1];
@@ -317,8 +372,11 @@ int txn_log_append(TxnLog *l, const char *type, json_t *fields, char **reterr) {
         if (r < 0)
                 return r;
         line = format("%s,\"sum\":\"%s\"}\n", body, sum);
-        if (!line || json_array_append(l->records, record) < 0)
+        if (!line)
                 return -ENOMEM;
+        r = txn_records_add(l->records, record);
+        if (r < 0)
+                return r;
 
         r = write_all(l->fd, line, strlen(line));
         if (r >= 0 && fsync(l->fd) < 0)
@@ -326,7 +384,7 @@ int txn_log_append(TxnLog *l, const char *type, json_t *fields, char **reterr) {
         if (r < 0) {
                 l->torn = true;
                 (void) (cut_torn_end(l) < 0); /* else before the next record */
-                (void) json_array_remove(l->records, json_array_size(l->records) - 1);
+                l->records->n_items--;
                 return fail(reterr, r, "%s cannot be written: %s", l->path, strerror(-r));
         }
 
@@ -339,14 +397,14 @@ bool txn_log_is_full(const TxnLog *l) {
         return l->size > TXN_LOG_FULL;
 }
 
-int txn_log_append_failure(TxnLog *l, const char *type, json_t *fields, char **reterr) {
-        if (txn_log_is_full(l) && txn_is_recorded(l->records, type, json_get_string(fields, "step"), NULL))
+int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) {
+        if (txn_log_is_full(l) && txn_is_recorded(l->records, type, fields->step, NULL))
                 return 0;
         return txn_log_append(l, type, fields, reterr);
 }
 
-int txn_log_append_end(TxnLog *l, bool again, json_t *fields, char **reterr) {
-        bool stuck = streq(json_get_string(fields, "state"), txn_state_to_string(TXN_STUCK));
+int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, char **reterr) {
+        bool stuck = streq(fields->state, txn_state_to_string(TXN_STUCK));
 
         if (stuck && (again || txn_log_is_full(l)) && txn_is_at_end(l->records))
                 return 0;
@@ -374,28 +432,29 @@ static TxnState end_state(const char *state) {
         return TXN_STUCK; /* written by a newer version: needs an operator */
 }
 
-const json_t *txn_noted(const json_t *records, const char *key) {
-        for (size_t i = json_array_size(records); i > 0; i--) {
-                const json_t *record = json_array_get(records, i - 1);
+const json_t *txn_noted(const TxnRecords *records, const char *key) {
+        if (!records)
+                return NULL;
 
-                if (streq(json_get_string(record, "type"), "note") && streq(json_get_string(record, "key"), key))
-                        return json_object_get(record, "value");
+        for (size_t i = records->n_items; i > 0; i--) {
+                const TxnRecord *record = records->items + i - 1;
+
+                if (streq(record->type, "note") && streq(record->key, key))
+                        return record->value ?: json_null();
         }
 
         return NULL;
 }
 
-TxnState txn_state_of(const json_t *records) {
+TxnState txn_state_of(const TxnRecords *records) {
         TxnState state = TXN_EMPTY, end = TXN_SUCCEEDED;
         bool committed = false;
-        json_t *record;
-        size_t i;
 
-        json_array_foreach (records, i, record) {
-                const char *type = json_get_string(record, "type");
+        FOREACH_ITEM (record, records, items) {
+                const char *type = record->type;
 
                 if (streq(type, "end"))
-                        state = end_state(json_get_string(record, "state"));
+                        state = end_state(record->state);
                 else if (streq(type, "commit")) {
                         committed = true;
                         state = TXN_FORWARD;
@@ -415,19 +474,16 @@ TxnState txn_state_of(const json_t *records) {
         return state;
 }
 
-bool txn_was_committed(const json_t *records) {
-        json_t *record;
-        size_t i;
-
-        json_array_foreach (records, i, record)
-                if (streq(json_get_string(record, "type"), "commit"))
+bool txn_was_committed(const TxnRecords *records) {
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, "commit"))
                         return true;
         return false;
 }
 
-bool txn_is_checking_revert(const json_t *records) {
-        for (size_t i = json_array_size(records); i > 0; i--) {
-                const char *type = json_get_string(json_array_get(records, i - 1), "type");
+bool txn_is_checking_revert(const TxnRecords *records) {
+        for (size_t i = records->n_items; i > 0; i--) {
+                const char *type = records->items[i - 1].type;
 
                 if (streq(type, "probe"))
                         return true;
@@ -439,78 +495,73 @@ bool txn_is_checking_revert(const json_t *records) {
 }
 
 /* The newest "failed" or "end" that says why. */
-static const json_t *newest_reason(const json_t *records) {
-        for (size_t i = json_array_size(records); i > 0; i--) {
-                json_t *record = json_array_get(records, i - 1);
-                const char *type = json_get_string(record, "type");
+static const TxnRecord *newest_reason(const TxnRecords *records) {
+        for (size_t i = records->n_items; i > 0; i--) {
+                const TxnRecord *record = records->items + i - 1;
+                const char *type = record->type;
 
-                if (json_get_string(record, "why") &&
-                    (streq(type, "failed") || streq(type, "adopted") || streq(type, "end") || streq(type, "revert") ||
-                     streq(type, "revert-refused")))
+                if (record->why && (streq(type, "failed") || streq(type, "adopted") || streq(type, "end") ||
+                                    streq(type, "revert") || streq(type, "revert-refused")))
                         return record;
         }
 
         return NULL;
 }
 
-const char *txn_reason_of(const json_t *records) {
-        return json_get_string(newest_reason(records), "why");
+const char *txn_reason_of(const TxnRecords *records) {
+        const TxnRecord *newest = newest_reason(records);
+
+        return newest ? newest->why : NULL;
 }
 
-static bool is_end(const json_t *record) {
-        return streq(json_get_string(record, "type"), "end");
+static bool is_end(const TxnRecord *record) {
+        return streq(record->type, "end");
 }
 
-const char *txn_last_words_of(const json_t *records) {
-        for (size_t i = json_array_size(records); i > 0; i--) {
-                const json_t *record = json_array_get(records, i - 1);
+const char *txn_last_words_of(const TxnRecords *records) {
+        for (size_t i = records->n_items; i > 0; i--) {
+                const TxnRecord *record = records->items + i - 1;
 
-                if (is_end(record) && json_get_string(record, "why"))
-                        return json_get_string(record, "why");
+                if (is_end(record) && record->why)
+                        return record->why;
         }
         return NULL;
 }
 
-bool txn_is_recorded(const json_t *records, const char *type, const char *step, const char *why) {
-        json_t *record;
-        size_t i;
-
-        json_array_foreach (records, i, record)
-                if (streq(json_get_string(record, "type"), type) && streq(json_get_string(record, "step"), step) &&
-                    (!why || same_text(json_get_string(record, "why"), why)))
+bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const char *why) {
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, type) && streq(record->step, step) && (!why || same_text(record->why, why)))
                         return true;
         return false;
 }
 
-bool txn_was_stuck(const json_t *records, const char *why, const char *advice) {
-        json_t *record;
-        size_t i;
-
-        json_array_foreach (records, i, record)
-                if (is_end(record) && same_text(json_get_string(record, "why"), why) &&
-                    same_text(json_get_string(record, "advice"), advice))
+bool txn_was_stuck(const TxnRecords *records, const char *why, const char *advice) {
+        FOREACH_ITEM (record, records, items)
+                if (is_end(record) && same_text(record->why, why) && same_text(record->advice, advice))
                         return true;
         return false;
 }
 
-bool txn_is_at_end(const json_t *records) {
-        return is_end(json_array_get(records, json_array_size(records) - 1));
+bool txn_is_at_end(const TxnRecords *records) {
+        return records->n_items > 0 && is_end(records->items + records->n_items - 1);
 }
 
-const char *txn_cause_of(const json_t *records) {
-        const json_t *newest = newest_reason(records);
+const char *txn_cause_of(const TxnRecords *records) {
+        const TxnRecord *newest = newest_reason(records);
 
-        return json_get_string(newest, "cause") ?: json_get_string(newest, "why");
+        if (!newest)
+                return NULL;
+        return newest->cause ?: newest->why;
 }
 
-const char *txn_advice_of(const json_t *records) {
+const char *txn_advice_of(const TxnRecords *records) {
         if (txn_state_of(records) != TXN_STUCK)
                 return NULL;
-        for (size_t i = json_array_size(records); i > 0; i--) {
-                json_t *record = json_array_get(records, i - 1);
+        for (size_t i = records->n_items; i > 0; i--) {
+                const TxnRecord *record = records->items + i - 1;
 
-                if (streq(json_get_string(record, "type"), "end"))
-                        return json_get_string(record, "advice");
+                if (streq(record->type, "end"))
+                        return record->advice;
         }
         return NULL;
 }

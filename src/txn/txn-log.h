@@ -11,11 +11,38 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "basic/json-util.h"
+#include "basic/record.h"
 
 #define TXN_LOG_SIZE_MAX (16U * 1024U * 1024U)
 #define TXN_LOG_FULL (1024U * 1024U) /* from here on, what only says once more that something failed is not written */
 #define TXN_TEXT_MAX 4096U           /* of a "why", a "cause" and an "advice"; what is longer is cut */
+
+typedef struct TxnRecord {
+        int64_t seq;
+        const char *type;
+        int64_t time;
+        const char *step;
+        const char *state; /* of an "end" */
+        const char *why, *cause, *advice;
+        int error;             /* a positive errno */
+        const json_t *digests; /* of a "snapshot", by host */
+        const char *key;       /* of a "note" */
+        const json_t *value;
+        int format; /* only the writer sets it, in the first record */
+} TxnRecord;
+DECLARE_RECORD_PART(TxnRecord, txn_record);
+
+typedef struct TxnRecords {
+        Pool *pool;
+        TxnRecord *items;
+        size_t n_items;
+} TxnRecords;
+
+TxnRecords *txn_records_free(TxnRecords *records);
+DEFINE_CLEANUP(TxnRecords *, txn_records_free)
+
+/* Reads one more record, and keeps a reference to `json`. Returns -EBADMSG if it is invalid. */
+int txn_records_add(TxnRecords *records, json_t *json) _must_check_;
 
 typedef struct TxnLog TxnLog;
 
@@ -29,20 +56,20 @@ DEFINE_CLEANUP(TxnLog *, txn_log_free)
 /* Appends {seq, time, type, ...fields} durably; `fields` may be NULL and is borrowed. After a failed write the record
  * is not there: what was written of it is cut off, and as long as that fails too, no further record is taken
  * (-EIO). */
-int txn_log_append(TxnLog *l, const char *type, json_t *fields, char **reterr) _must_check_;
+int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) _must_check_;
 
 /* Like txn_log_append(), for failures that may recur for days with varying text. Appends nothing if the log is full and
  * has a record of this type and step, or if it ends with a stuck end that suffices. `again`: it was stuck with the same
  * text before. */
-int txn_log_append_failure(TxnLog *l, const char *type, json_t *fields, char **reterr) _must_check_;
-int txn_log_append_end(TxnLog *l, bool again, json_t *fields, char **reterr) _must_check_;
+int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) _must_check_;
+int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, char **reterr) _must_check_;
 bool txn_log_is_full(const TxnLog *l);
 
-/* All records so far, an array of objects without "sum"; borrowed. */
-const json_t *txn_log_records(const TxnLog *l);
+/* All records so far; borrowed. An append moves the items, but not what they point to. */
+const TxnRecords *txn_log_records(const TxnLog *l);
 
 /* Reads without locking or changing anything; a torn last record is left out and *ret_torn (may be NULL) says so. */
-int txn_log_read(const char *dir, json_t **ret, bool *ret_torn, char **reterr) _must_check_;
+int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, char **reterr) _must_check_;
 
 /* The state derived from a log: what dhetcdd shows and what a recovery starts from. */
 typedef enum TxnState {
@@ -58,26 +85,26 @@ typedef enum TxnState {
         _TXN_STATE_MAX,
 } TxnState;
 const char *txn_state_to_string(TxnState s); /* "empty", "running", …, "rolled-back", "stuck" */
-TxnState txn_state_of(const json_t *records);
-bool txn_was_committed(const json_t *records);      /* its point of no return was passed */
-bool txn_state_is_final(TxnState s);                /* there is nothing left to recover */
-bool txn_is_checking_revert(const json_t *records); /* txn_begin_revert_check() was called, and is not over */
+TxnState txn_state_of(const TxnRecords *records);
+bool txn_was_committed(const TxnRecords *records);      /* its point of no return was passed */
+bool txn_state_is_final(TxnState s);                    /* there is nothing left to recover */
+bool txn_is_checking_revert(const TxnRecords *records); /* txn_begin_revert_check() was called, and is not over */
 
-/* The newest note of that key, borrowed; NULL where there is none. */
-const json_t *txn_noted(const json_t *records, const char *key);
+/* The newest note of that key, borrowed; NULL where there is none, or `records` is NULL. */
+const json_t *txn_noted(const TxnRecords *records, const char *key);
 /* The sentence of the newest "failed", "adopted", "revert", "revert-refused" or "end" record; borrowed, NULL where
  * none. */
-const char *txn_reason_of(const json_t *records);
+const char *txn_reason_of(const TxnRecords *records);
 /* Why the transaction did not go on at first, without what has kept it from an end since; borrowed, NULL where none. */
-const char *txn_cause_of(const json_t *records);
+const char *txn_cause_of(const TxnRecords *records);
 /* The sentence of the newest "end"; borrowed, NULL where none. */
-const char *txn_last_words_of(const json_t *records);
+const char *txn_last_words_of(const TxnRecords *records);
 
 /* These keep days of retries, as for an unreachable host, from filling the log. They return whether such a record of
  * the step exists (`why` NULL: any); whether it ended with the same text before; whether nothing was done since it
  * ended. */
-bool txn_is_recorded(const json_t *records, const char *type, const char *step, const char *why);
-bool txn_was_stuck(const json_t *records, const char *why, const char *advice);
-bool txn_is_at_end(const json_t *records);
+bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const char *why);
+bool txn_was_stuck(const TxnRecords *records, const char *why, const char *advice);
+bool txn_is_at_end(const TxnRecords *records);
 /* The sentence on what else to do, of the newest "end"; borrowed, NULL where none. */
-const char *txn_advice_of(const json_t *records);
+const char *txn_advice_of(const TxnRecords *records);

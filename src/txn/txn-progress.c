@@ -37,11 +37,9 @@ static void load_progress(Txn *t) {
                 { "commit", STEP_DONE },
                 { "skipped", STEP_SKIPPED },
         };
-        json_t *record;
-        size_t i;
 
-        json_array_foreach (txn_log_records(t->log), i, record) {
-                const char *type = json_get_string(record, "type"), *step = json_get_string(record, "step");
+        FOREACH_ITEM (record, txn_log_records(t->log), items) {
+                const char *type = record->type, *step = record->step;
 
                 if (streq(type, "adopted"))
                         txn_adopt_progress(t);
@@ -90,9 +88,11 @@ Txn *txn_free(Txn *t) {
 }
 
 int txn_remember(Txn *t, const char *key, json_t *value, char **reterr) {
-        _cleanup_json_ json_t *fields = json_pack("{ss so}", "key", key, "value", value);
+        _cleanup_json_ json_t *owned = value;
 
-        return fields ? txn_log_append(t->log, "note", fields, reterr) : -ENOMEM;
+        if (!key || !owned)
+                return -ENOMEM;
+        return txn_log_append(t->log, "note", &(TxnRecord){ .key = key, .value = owned }, reterr);
 }
 
 const json_t *txn_recall(const Txn *t, const char *key) {

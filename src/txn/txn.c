@@ -45,12 +45,11 @@ static const Step *enter_step(Txn *t, size_t i) {
 
 /* Appends a record about step i; `why` may be NULL. */
 static int record(Txn *t, const char *type, size_t i, int error, const char *why, char **reterr) {
-        _cleanup_json_ json_t *fields = json_pack("{ss}", "step", t->steps[i]->name);
+        const TxnRecord fields = { .step = t->steps[i]->name, .why = why, .error = -error };
 
-        if (!fields || (why && json_object_set_new(fields, "why", json_string(why)) < 0) ||
-            (error < 0 && json_object_set_new(fields, "errno", json_integer(-error)) < 0))
-                return -ENOMEM;
-        return (error < 0 ? txn_log_append_failure : txn_log_append)(t->log, type, fields, reterr);
+        if (error < 0)
+                return txn_log_append_failure(t->log, type, &fields, reterr);
+        return txn_log_append(t->log, type, &fields, reterr);
 }
 
 /* With what it was stuck before; owned, or NULL. */
@@ -63,21 +62,18 @@ static char *last_words(const Txn *t) {
 /* Writes the end, unless the like of it is there already; returns the state. `cause` (may be NULL) is why it did not
  * go on at first. */
 static int end_for(Txn *t, TxnState state, const char *why, const char *cause, char **reterr) {
-        _cleanup_json_ json_t *fields = json_pack("{ss}", "state", txn_state_to_string(state));
+        TxnRecord fields = { .state = txn_state_to_string(state), .why = why, .cause = cause };
         _cleanup_free_ char *advice = NULL, *text = NULL;
-        const json_t *records = txn_log_records(t->log);
+        const TxnRecords *records = txn_log_records(t->log);
         bool again;
         int r;
 
         if (state == TXN_STUCK && t->ops->advice)
                 advice = t->ops->advice(t->world);
         again = state == TXN_STUCK && txn_was_stuck(records, why, advice);
-        if (!fields || (why && json_object_set_new(fields, "why", json_string(why)) < 0) ||
-            (cause && json_object_set_new(fields, "cause", json_string(cause)) < 0) ||
-            (advice && json_object_set_new(fields, "advice", json_string(advice)) < 0))
-                return -ENOMEM;
+        fields.advice = advice;
         FAILPOINT(t->committed ? "forward" : "undo", "end", "before");
-        r = txn_log_append_end(t->log, again, fields, reterr);
+        r = txn_log_append_end(t->log, again, &fields, reterr);
         if (r < 0)
                 return r;
         FAILPOINT(t->committed ? "forward" : "undo", "end", "after");
@@ -116,14 +112,16 @@ static bool gives_up(const Txn *t) {
 /* ---- forward ---- */
 
 static int take_snapshot(Txn *t, size_t i, char **reterr) {
-        json_t *digests = json_object();
-        _cleanup_json_ json_t *fields = json_pack("{ss so}", "step", t->steps[i]->name, "digests", digests);
+        _cleanup_json_ json_t *digests = json_object();
         int r;
 
-        if (!fields)
+        if (!digests)
                 return -ENOMEM;
         r = t->ops->snapshot(t->world, t->steps[i], digests, reterr);
-        return r < 0 ? r : txn_log_append(t->log, "snapshot", fields, reterr);
+        if (r < 0)
+                return r;
+        return txn_log_append(t->log, "snapshot", &(TxnRecord){ .step = t->steps[i]->name, .digests = digests },
+                              reterr);
 }
 
 static int apply_step(Txn *t, size_t i, char **reterr) {
@@ -386,9 +384,9 @@ static int go_forward_if_happened(Txn *t, const char *cause, char **reterr) {
 
 /* One record with a sentence. */
 static int note_why(Txn *t, const char *type, const char *why, char **reterr) {
-        _cleanup_json_ json_t *fields = json_pack("{ss}", "why", why);
-
-        return fields ? txn_log_append(t->log, type, fields, reterr) : -ENOMEM;
+        if (!why)
+                return -ENOMEM;
+        return txn_log_append(t->log, type, &(TxnRecord){ .why = why }, reterr);
 }
 
 int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) {
@@ -407,7 +405,7 @@ int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) 
 }
 
 int txn_run(Txn *t, char **reterr) {
-        if (json_array_size(txn_log_records(t->log)) > 0)
+        if (txn_log_records(t->log)->n_items > 0)
                 return fail(reterr, -EEXIST, "this transaction was already started, and can only be recovered");
 
         for (size_t i = 0; i < t->n_steps; i++) {

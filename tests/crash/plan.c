@@ -390,7 +390,7 @@ int scenario_prepare(Scenario s) {
 /* A step that fails by itself would hide behind a right end of the scenario in which another one is told to. */
 bool scenario_ends_well(Scenario s) {
         static const TxnState ends[_SCENARIO_MAX] = { TXN_SUCCEEDED, TXN_ROLLED_BACK, TXN_ROLLED_BACK, TXN_SUCCEEDED };
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         int r = scenario_run(s, 0);
 
         if (r != (int) ends[s])
@@ -399,7 +399,7 @@ bool scenario_ends_well(Scenario s) {
         if (s == SCENARIO_ROLLBACK &&
             (txn_log_read(in("txn"), &records, NULL, NULL) < 0 || !strstr(txn_reason_of(records), "is told to fail")))
                 return complain("FAILED: undisturbed, %s has another reason: %s", scenario_to_string(s),
-                                txn_reason_of(records));
+                                records ? txn_reason_of(records) : "");
         return true;
 }
 
@@ -440,7 +440,7 @@ static bool only_log_in(const char *folder) {
 
 int plan_check(bool must_commit) {
         char before[2 * DIGEST_HEX_SIZE], after[2 * DIGEST_HEX_SIZE];
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *why = NULL;
         TxnState state;
         bool torn, is_new;

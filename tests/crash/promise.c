@@ -68,9 +68,9 @@ void promise_folder(const char *path) {
 }
 
 static size_t count_records(const char *folder) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
-        return txn_log_read(in(folder), &records, NULL, NULL) >= 0 ? json_array_size(records) : 0;
+        return txn_log_read(in(folder), &records, NULL, NULL) >= 0 ? records->n_items : 0;
 }
 
 void promise_log(const char *folder) {
@@ -115,12 +115,12 @@ static bool one_holds(const char *kind, const char *name, const char *value) {
                         return complain("%s was promised to have %s records, and has %zu", name, value,
                                         count_records(name));
         } else if (streq(kind, "end")) {
-                _cleanup_json_ json_t *records = NULL;
+                _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
                 if (txn_log_read(in("txn"), &records, NULL, NULL) < 0 ||
                     !streq(txn_state_to_string(txn_state_of(records)), value))
                         return complain("%s was promised, the log says %s", value,
-                                        txn_state_to_string(txn_state_of(records)));
+                                        records ? txn_state_to_string(txn_state_of(records)) : "unreadable");
         } else if (streq(kind, "snapshot"))
                 return snapshot_is_whole(name, value);
         return true;

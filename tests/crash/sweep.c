@@ -303,7 +303,7 @@ static int put_log(const Damage *d) {
 static int recover_damaged(void *userdata) {
         const Damage *d = userdata;
         bool must_commit = plan_must_commit();
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *why = NULL;
         const char *said;
         int r;

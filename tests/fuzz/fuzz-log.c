@@ -55,14 +55,14 @@ static char *write_log(const char *text, size_t size, size_t *ret_size) {
 
 /* ---- what the records tell ---- */
 
-static void ask_records(const json_t *records) {
+static void ask_records(const TxnRecords *records) {
         TxnState state = txn_state_of(records);
         _cleanup_json_ json_t *steps = job_steps(records);
         const char *why = txn_reason_of(records);
 
-        MUST(state >= 0 && state < _TXN_STATE_MAX && (state == TXN_EMPTY) == (json_array_size(records) == 0));
+        MUST(state >= 0 && state < _TXN_STATE_MAX && (state == TXN_EMPTY) == (records->n_items == 0));
         MUST(!txn_is_at_end(records) || state >= TXN_SUCCEEDED);
-        MUST(steps && json_array_size(steps) <= json_array_size(records));
+        MUST(steps && json_array_size(steps) <= records->n_items);
         MUST(!why == !txn_cause_of(records));
         MUST(!txn_last_words_of(records) || why);
         MUST(!txn_advice_of(records) || state == TXN_STUCK);
@@ -75,9 +75,9 @@ static void ask_records(const json_t *records) {
 /* ---- the file ---- */
 
 /* The records, or NULL where the log is refused. */
-static json_t *read_log(const char *text, size_t size, bool *ret_torn) {
+static TxnRecords *read_log(const char *text, size_t size, bool *ret_torn) {
         _cleanup_free_ char *why = NULL;
-        json_t *records = NULL;
+        TxnRecords *records = NULL;
         int r;
 
         (void) fuzz_file("log.jsonl", text, size);
@@ -87,21 +87,27 @@ static json_t *read_log(const char *text, size_t size, bool *ret_torn) {
         return records;
 }
 
+static bool is_same(const TxnRecord *a, const TxnRecord *b) {
+        _cleanup_json_ json_t *one = record_write(txn_record_type(), a), *other = record_write(txn_record_type(), b);
+
+        return json_equal(one, other);
+}
+
 /* A crash cuts the last write short: the records before it are there, and the next one is written after them. */
-static void check_torn(const char *log, size_t size, const json_t *records) {
-        _cleanup_json_ json_t *left = NULL, *again = NULL;
+static void check_torn(const char *log, size_t size, const TxnRecords *records) {
+        _cleanup_(txn_records_freep) TxnRecords *left = NULL, *again = NULL;
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
         bool torn;
         size_t n;
 
         left = read_log(log, size, &torn);
         MUST(left && torn == (size > 0 && log[size - 1] != '\n'));
-        n = json_array_size(left);
+        n = left->n_items;
         for (size_t i = 0; i < n; i++)
-                MUST(json_equal(json_array_get(left, i), json_array_get(records, i)));
+                MUST(i < records->n_items && is_same(left->items + i, records->items + i));
 
         MUST(txn_log_open(fuzz_dir(), false, &l, NULL) >= 0 && txn_log_append(l, "note", NULL, NULL) >= 0);
-        MUST(txn_log_read(fuzz_dir(), &again, &torn, NULL) >= 0 && !torn && json_array_size(again) == n + 1);
+        MUST(txn_log_read(fuzz_dir(), &again, &torn, NULL) >= 0 && !torn && again->n_items == n + 1);
 }
 
 /* Whether what looks like the beginning of a record is inside of one, which none of ours has. */
@@ -113,7 +119,7 @@ static bool has_inner_record(const char *log, size_t size) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_json_ json_t *raw = read_log((const char *) data, size, NULL), *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *raw = read_log((const char *) data, size, NULL), *records = NULL;
         _cleanup_free_ char *log = NULL;
         size_t log_size, cut = 0;
         bool torn;

@@ -29,7 +29,7 @@ else
     'host-requests' : [[], protocol],
     'installer' : [[], disk],
     'installer-output' : [[], disk],
-    'job-steps' : [['../../src/dhetcdd/job-steps.c'], basic],
+    'job-steps' : [['../../src/dhetcdd/job-steps.c'], txn],
     'known-hosts' : [[], remote],
     'live' : [['../../src/cli/live.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/metrics.c'], [traits, txn, disk]],

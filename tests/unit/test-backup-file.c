@@ -77,7 +77,7 @@ static void test_plain(void **state) {
 }
 
 static void test_export(void **state) {
-        _cleanup_json_ json_t *manifest = json_pack("{ss si}", "sha256", sha256, "usec", 7);
+        const BackupManifest *manifest = &(BackupManifest){ .sha256 = sha256, .usec = 7 };
         _cleanup_close_ int fd = open("export.tar", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
         _cleanup_(backup_freep) Backup *kept = NULL, *exported = NULL;
 
@@ -92,7 +92,8 @@ static void test_export(void **state) {
         assert_int_equal(backup_open(BACKUP_SNAPSHOT, &kept, NULL), 0);
         assert_int_equal(backup_export(kept, fd, NULL), 0);
         assert_int_equal(backup_open("export.tar", &exported, NULL), 0);
-        assert_true(json_equal(exported->manifest, manifest));
+        assert_string_equal(exported->manifest.sha256, sha256);
+        assert_int_equal(exported->manifest.usec, 7);
         assert_string_equal(exported->package, "package");
         assert_int_equal(exported->usec, 7);
         assert_int_equal(open_and_check("export.tar", "?"), 0);

@@ -1,23 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "test-util.h"
+#include "txn-records.h"
 
 #include "basic/string-util.h"
 #include "dhetcdd/job-steps.h"
 
-static json_t *records_of(const char *text) {
-        _cleanup_free_ char *quoted = strdup(text);
-        json_t *records;
-
-        for (char *c = quoted; *c; c++)
-                *c = *c == '\'' ? '"' : *c;
-        records = json_loads(quoted, 0, NULL);
-        assert_non_null(records);
-        return records;
-}
-
 static void test_done_and_undone(void **state) {
-        _cleanup_json_ json_t *records =
+        _cleanup_(txn_records_freep) TxnRecords *records =
                 records_of("[{'type':'intent','step':'lock','time':10},{'type':'done','step':'lock','time':15},"
                            "{'type':'intent','step':'unpack','time':20},"
                            "{'type':'snapshot','step':'unpack','time':21,'digests':{'10.0.0.1':'ab'}},"
@@ -39,8 +29,9 @@ static void test_done_and_undone(void **state) {
 
 /* A log is no promise of what is in it. */
 static void test_nonsense(void **state) {
-        _cleanup_json_ json_t *records = records_of("[1,{},{'type':'done'},{'type':1,'step':2},{'step':'x','type':'y'},"
-                                                    "{'type':'intent','step':'a','time':'b'}]");
+        _cleanup_(txn_records_freep) TxnRecords *records =
+                records_of("[1,{},{'type':'done'},{'type':1,'step':2},{'step':'x','type':'y'},"
+                           "{'type':'intent','step':'a','time':'b'},{'type':'intent','step':'b'}]");
         _cleanup_json_ json_t *steps = job_steps(records), *none = job_steps(NULL);
 
         assert_int_equal(json_array_size(steps), 1);

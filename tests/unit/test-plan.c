@@ -83,9 +83,8 @@ static void test_others_were_asked(void **state) {
                                                 { "repair", "repair-lock" } };
 
         for (size_t i = 0; i < ELEMENTSOF(locks); i++) {
-                _cleanup_json_ json_t *request = json_pack("{ss s[s] s{}}", "kind", locks[i][0], "nodes", "10.9.0.2",
-                                                           "options"),
-                                      *intent = json_pack("{ss}", "step", locks[i][1]);
+                _cleanup_json_ json_t *request =
+                        json_pack("{ss s[s] s{}}", "kind", locks[i][0], "nodes", "10.9.0.2", "options");
                 char dir[] = "/tmp/test-plan-XXXXXX";
                 _cleanup_(work_freep) Work *w = NULL;
                 TxnLog *log = NULL;
@@ -93,7 +92,7 @@ static void test_others_were_asked(void **state) {
                 assert_non_null(mkdtemp(dir));
                 assert_return_code(work_new_probe(request, dir, -1, &w, NULL), 0);
                 assert_return_code(txn_log_open(dir, /* create= */ true, &log, NULL), 0);
-                assert_return_code(txn_log_append(log, "intent", intent, NULL), 0);
+                assert_return_code(txn_log_append(log, "intent", &(TxnRecord){ .step = locks[i][1] }, NULL), 0);
                 txn_log_free(log);
                 assert_return_code(
                         txn_new(dir, w->steps.steps, w->steps.n, &work_ops, &(TxnLimits){}, w, &w->transaction, NULL),

@@ -313,7 +313,7 @@ static void test_kinds(void **state) {
 static void log_end(const Job *j, const char *type, const char *end) {
         _cleanup_free_ char *own = job_dir(j, dir);
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
-        _cleanup_json_ json_t *fields = end ? json_pack("{s:s, s:s}", "state", end, "why", "because") : NULL;
+        const TxnRecord *fields = end ? &(TxnRecord){ .state = end, .why = "because" } : NULL;
 
         assert_true(mkdir_durable(own, 0700) >= 0);
         assert_int_equal(txn_log_open(own, true, &l, NULL), 0);
@@ -415,8 +415,8 @@ static void test_log_state(void **state) {
 
 /* What to do besides is told only as long as the transaction is stuck. */
 static void test_advice(void **state) {
-        _cleanup_json_ json_t *options = json_object(), *fields = json_pack("{s:s, s:s, s:s}", "state", "stuck", "why",
-                                                                            "because", "advice", "Run it");
+        _cleanup_json_ json_t *options = json_object();
+        const TxnRecord *fields = &(TxnRecord){ .state = "stuck", .why = "because", .advice = "Run it" };
         _cleanup_free_ char *stuck = NULL, *recovered = NULL, *own = NULL;
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
         _cleanup_(job_freep) Job *j = NULL;

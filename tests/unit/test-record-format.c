@@ -6,6 +6,7 @@
 #include "basic/json-file.h"
 #include "disk/add-timer.h"
 #include "test-util.h"
+#include "txn-records.h"
 #include "txn/snapshot.h"
 #include "txn/txn-log.h"
 
@@ -63,7 +64,7 @@ static void test_json_file(void **state) {
 }
 
 static void test_log(void **state) {
-        _cleanup_json_ json_t *newer = json_pack("{si}", "format", 9), *records = NULL, *none = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL, *none = NULL;
         _cleanup_free_ char *path = format("%s/log.jsonl", dir), *text = NULL;
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
 
@@ -72,9 +73,9 @@ static void test_log(void **state) {
         assert_int_equal(read_file(path, 4096, false, &text, NULL), 0);
         assert_non_null(strstr(text, ",\"format\":1,"));
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
-        assert_true(json_equal(records, txn_log_records(l)));
+        assert_same_records(records, txn_log_records(l));
 
-        assert_int_equal(txn_log_append(l, "note", newer, NULL), 0);
+        assert_int_equal(txn_log_append(l, "note", &(TxnRecord){ .format = 9 }, NULL), 0);
         l = txn_log_free(l);
         assert_int_equal(txn_log_read(dir, &none, NULL, NULL), -EPROTONOSUPPORT);
         assert_int_equal(txn_log_open(dir, false, &l, NULL), -EPROTONOSUPPORT);

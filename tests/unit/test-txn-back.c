@@ -129,7 +129,7 @@ static void test_revert_killed_everywhere(void **state) {
 
 static void test_refuse_revert(void **state) {
         _cleanup_(txn_freep) Txn *t = NULL;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
         new_world();
         assert_int_equal(drive(false, 0), TXN_SUCCEEDED);
@@ -143,7 +143,7 @@ static void test_refuse_revert(void **state) {
 }
 
 static TxnState logged_state(bool *ret_looking) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
         *ret_looking = txn_is_checking_revert(records);

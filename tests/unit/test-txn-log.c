@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "test-util.h"
+#include "txn-records.h"
 
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -29,7 +30,7 @@ static char *log_file(void) {
 /* A log of three records, and its text. */
 static char *write_log(size_t *ret_size) {
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
-        _cleanup_json_ json_t *fields = json_pack("{ss}", "step", "lock");
+        const TxnRecord *fields = &(TxnRecord){ .step = "lock" };
         _cleanup_free_ char *path = log_file();
         char *text;
 
@@ -37,7 +38,7 @@ static char *write_log(size_t *ret_size) {
         assert_int_equal(txn_log_append(l, "intent", fields, NULL), 0);
         assert_int_equal(txn_log_append(l, "done", fields, NULL), 0);
         assert_int_equal(txn_log_append(l, "failed", NULL, NULL), 0);
-        assert_int_equal(json_array_size(txn_log_records(l)), 3);
+        assert_int_equal(txn_log_records(l)->n_items, 3);
         assert_int_equal(read_file(path, TXN_LOG_SIZE_MAX, false, &text, ret_size), 0);
         return text;
 }
@@ -49,27 +50,26 @@ static void put_log(const char *text, size_t size) {
 }
 
 static void test_round_trip(void **state) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         bool torn = true;
         size_t size;
 
         free(write_log(&size));
         assert_int_equal(txn_log_read(dir, &records, &torn, NULL), 0);
         assert_false(torn);
-        assert_int_equal(json_array_size(records), 3);
+        assert_int_equal(records->n_items, 3);
         for (size_t i = 0; i < 3; i++)
-                assert_int_equal(json_get_integer(json_array_get(records, i), "seq", 0), i + 1);
-        assert_string_equal(json_get_string(json_array_get(records, 0), "step"), "lock");
-        assert_true(json_get_integer(json_array_get(records, 0), "time", 0) > 1600000000000000);
-        assert_null(json_object_get(json_array_get(records, 0), "sum"));
+                assert_int_equal(records->items[i].seq, i + 1);
+        assert_string_equal(records->items[0].step, "lock");
+        assert_true(records->items[0].time > 1600000000000000);
 }
 
 static void test_absent(void **state) {
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
-        assert_int_equal(json_array_size(records), 0);
+        assert_int_equal(records->n_items, 0);
         assert_int_equal(txn_log_open(dir, false, &l, NULL), -ENOENT);
 }
 
@@ -98,16 +98,16 @@ static void test_cut_everywhere(void **state) {
 
         for (size_t cut = 0; cut <= size; cut++) {
                 _cleanup_(txn_log_freep) TxnLog *l = NULL;
-                _cleanup_json_ json_t *records = NULL;
+                _cleanup_(txn_records_freep) TxnRecords *records = NULL;
                 size_t whole = record_of(text, cut);
 
                 put_log(text, cut);
                 assert_int_equal(txn_log_open(dir, false, &l, NULL), 0);
-                assert_int_equal(json_array_size(txn_log_records(l)), whole);
+                assert_int_equal(txn_log_records(l)->n_items, whole);
                 assert_int_equal(txn_log_append(l, "after", NULL, NULL), 0);
                 assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
-                assert_int_equal(json_array_size(records), whole + 1);
-                assert_string_equal(json_get_string(json_array_get(records, whole), "type"), "after");
+                assert_int_equal(records->n_items, whole + 1);
+                assert_string_equal(records->items[whole].type, "after");
         }
 }
 
@@ -118,7 +118,7 @@ static void test_flip_everywhere(void **state) {
 
         for (size_t i = 0; i < size; i++)
                 for (unsigned bit = 0; bit < 8; bit++) {
-                        _cleanup_json_ json_t *records = NULL;
+                        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
                         _cleanup_free_ char *why = NULL;
                         bool torn = false, zero;
                         int r;
@@ -132,7 +132,7 @@ static void test_flip_everywhere(void **state) {
                         if (zero && record_of(text, i) == 2) {
                                 assert_int_equal(r, 0);
                                 assert_true(torn);
-                                assert_int_equal(json_array_size(records), 2);
+                                assert_int_equal(records->n_items, 2);
                         } else {
                                 assert_int_equal(r, -EBADMSG);
                                 assert_non_null(strstr(why, dir));
@@ -145,7 +145,7 @@ static void test_order(void **state) {
         size_t size;
         _cleanup_free_ char *text = write_log(&size), *line2 = NULL, *line3 = NULL, *wrong = NULL;
         char *second = strchr(text, '\n') + 1, *third = strchr(second, '\n') + 1;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
         line2 = strndup(second, (size_t) (third - second));
         line3 = strdup(third);
@@ -172,7 +172,7 @@ static void limit_files(rlim_t size) {
 /* A record that could be written in part only is cut off again, and the log goes on when there is room. */
 static void test_heals(void **state) {
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *path = log_file(), *why = NULL;
         bool torn = true;
         struct stat st;
@@ -191,23 +191,23 @@ static void test_heals(void **state) {
         assert_int_equal(txn_log_append(l, "failed", NULL, NULL), 0);
         assert_int_equal(txn_log_read(dir, &records, &torn, NULL), 0);
         assert_false(torn);
-        assert_int_equal(json_array_size(records), 2);
-        assert_string_equal(json_get_string(json_array_get(records, 1), "type"), "failed");
-        assert_true(json_equal(records, (json_t *) txn_log_records(l)));
+        assert_int_equal(records->n_items, 2);
+        assert_string_equal(records->items[1].type, "failed");
+        assert_same_records(records, txn_log_records(l));
 }
 
 static size_t count(const TxnLog *l) {
-        return json_array_size(txn_log_records(l));
+        return txn_log_records(l)->n_items;
 }
 
 static void append_failure(TxnLog *l, const char *step, const char *why) {
-        _cleanup_json_ json_t *fields = json_pack("{ss ss}", "step", step, "why", why);
+        const TxnRecord *fields = &(TxnRecord){ .step = step, .why = why };
 
         assert_int_equal(txn_log_append_failure(l, "undo-failed", fields, NULL), 0);
 }
 
 static void append_end(TxnLog *l, const char *end, const char *why) {
-        _cleanup_json_ json_t *fields = json_pack("{ss ss}", "state", end, "why", why);
+        const TxnRecord *fields = &(TxnRecord){ .state = end, .why = why };
 
         assert_int_equal(txn_log_append_end(l, false, fields, NULL), 0);
 }
@@ -222,7 +222,7 @@ static void test_does_not_fill_up(void **state) {
         memset(why, 'w', sizeof(why) - 1);
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
         append_failure(l, "unpack", why);
-        assert_int_equal(strlen(json_get_string(json_array_get(txn_log_records(l), 0), "why")), TXN_TEXT_MAX);
+        assert_int_equal(strlen(txn_log_records(l)->items[0].why), TXN_TEXT_MAX);
         assert_true(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", why));
         append_end(l, "stuck", why);
         assert_true(txn_was_stuck(txn_log_records(l), why, NULL));
@@ -270,13 +270,8 @@ static void test_state(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                _cleanup_free_ char *text = strdup(table[i].records);
-                _cleanup_json_ json_t *records = NULL;
+                _cleanup_(txn_records_freep) TxnRecords *records = records_of(table[i].records);
 
-                for (char *p = text; *p; p++)
-                        *p = *p == '\'' ? '"' : *p;
-                records = json_loads(text, 0, NULL);
-                assert_non_null(records);
                 assert_string_equal(txn_state_to_string(txn_state_of(records)), txn_state_to_string(table[i].state));
                 assert_true(streq(txn_reason_of(records), table[i].reason));
                 assert_int_equal(txn_was_committed(records), strstr(table[i].records, "commit") != NULL);

@@ -27,12 +27,12 @@ static void test_skips(void **state) {
 }
 
 static unsigned records_of(const char *step) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         unsigned n = 0;
 
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
-        for (size_t i = 0; i < json_array_size(records); i++)
-                n += streq(json_get_string(json_array_get(records, i), "step"), step);
+        for (size_t i = 0; i < records->n_items; i++)
+                n += streq(records->items[i].step, step);
         return n;
 }
 

@@ -114,7 +114,7 @@ static int export_job(const char *job, char **reterr) {
         r = backup_open(path, &b, reterr);
         if (r < 0)
                 return r;
-        if (!b->manifest)
+        if (!b->has_manifest)
                 return fail(
                         reterr, -ENODATA,
                         "the backup of job %s has only etcd's data. Copy %s, or omit the job to export a new backup",

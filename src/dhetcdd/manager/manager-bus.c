@@ -157,7 +157,7 @@ static int method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_err
 /* Why a job cannot be rolled back at all; the rest is checked by the worker. */
 static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) {
         _cleanup_free_ char *text = NULL, *dir = job_dir(j, m->jobs_dir);
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         TxnState state;
         int r;
 

@@ -61,8 +61,8 @@ static int load_takeover(const char *job, Takeover *ret, char **reterr) {
                         reterr, -EINVAL,
                         "This host is not locked by job %s, which has already ended here. See \"dhetcd show %s\" on %s",
                         job, job, json_get_string(ret->plan, "coordinator") ?: "the job's host");
-        ret->from = TAKE_PTR(lock.coordinator);
-        return 0;
+        ret->from = strdup(lock.coordinator);
+        return ret->from ? 0 : -ENOMEM;
 }
 
 /* ---- the job ---- */
@@ -95,11 +95,11 @@ static int write_text(const char *dir, const char *name, const char *text) {
 
 /* The log says that it is a takeover. */
 static int write_log(const char *dir, const char *from) {
-        _cleanup_json_ json_t *note = json_pack("{ss s{ss}}", "key", JOB_TAKEOVER_NOTE, "value", "from", from);
+        _cleanup_json_ json_t *note = json_pack("{ss}", "from", from);
         _cleanup_(txn_log_freep) TxnLog *log = NULL;
         int r = note ? txn_log_open(dir, /* create= */ true, &log, NULL) : -ENOMEM;
 
-        return r < 0 ? r : txn_log_append(log, "note", note, NULL);
+        return r < 0 ? r : txn_log_append(log, "note", &(TxnRecord){ .key = JOB_TAKEOVER_NOTE, .value = note }, NULL);
 }
 
 /* job.json comes last: what a crash leaves before it is no job, and goes with the next try. */

@@ -46,7 +46,8 @@ static void revert_ended(Manager *m, Job *j, TxnState state, const char *reason)
 /* A job whose nodes are all members already skips every step but the installer's. No other job skips "lock". */
 static const char *success_text(const Manager *m, const Job *j) {
         _cleanup_free_ char *dir = job_dir(j, m->jobs_dir);
-        _cleanup_json_ json_t *records = NULL, *steps = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        _cleanup_json_ json_t *steps = NULL;
         const JobKind *traits = j->kind;
 
         if (!traits->adds || !dir || txn_log_read(dir, &records, NULL, NULL) < 0)
@@ -63,7 +64,7 @@ static const char *success_text(const Manager *m, const Job *j) {
 /* A job whose result varies puts it into its log, as the note "summary". Caller frees. */
 static char *success_summary(const Manager *m, const Job *j) {
         _cleanup_free_ char *dir = job_dir(j, m->jobs_dir);
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
         if (!dir || txn_log_read(dir, &records, NULL, NULL) < 0)
                 return NULL;

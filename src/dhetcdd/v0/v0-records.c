@@ -71,15 +71,18 @@ static int explain_open_job(Job *j, const char *jobs_dir) {
 }
 
 /* 0.1.0 logged the undo of each step. The steps of the second node are named STEP-2, as today. */
-static int add_steps(json_t *view, const json_t *records, unsigned node) {
-        _cleanup_json_ json_t *forward = json_array(), *steps = NULL;
-        json_t *record, *step;
-        size_t i;
+static int add_steps(json_t *view, const TxnRecords *records, unsigned node) {
+        _cleanup_free_ TxnRecord *forward = calloc(records->n_items + 1, sizeof(TxnRecord));
+        _cleanup_json_ json_t *steps = NULL;
+        json_t *step;
+        size_t i, n = 0;
 
-        json_array_foreach (records, i, record)
-                if (!streq(json_get_string(record, "type"), "undo") && json_array_append(forward, record) < 0)
-                        return -ENOMEM;
-        steps = job_steps(forward);
+        if (!forward)
+                return -ENOMEM;
+        FOREACH_ITEM (record, records, items)
+                if (!streq(record->type, "undo"))
+                        forward[n++] = *record;
+        steps = job_steps(&(TxnRecords){ .items = forward, .n_items = n });
         json_array_foreach (steps, i, step)
                 if (node > 1 &&
                     json_object_set_new(step, "step", json_sprintf("%s-%u", json_get_string(step, "step"), node)) < 0)
@@ -87,22 +90,20 @@ static int add_steps(json_t *view, const json_t *records, unsigned node) {
         return json_array_extend(json_object_get(view, "steps"), steps) < 0 ? -ENOMEM : 0;
 }
 
-static int add_backup(json_t *view, const json_t *records, const char *dir) {
+static int add_backup(json_t *view, const TxnRecords *records, const char *dir) {
         _cleanup_free_ char *path = format("%s/etcd.snapshot", dir);
-        json_t *record;
-        size_t i;
 
         if (!path)
                 return -ENOMEM;
         if (path_exists(path) <= 0)
                 return 0;
-        json_array_foreach (records, i, record) {
-                json_t *backup = json_object_get(record, "value");
+        FOREACH_ITEM (record, records, items) {
+                json_t *backup = (json_t *) record->value;
 
                 if (!json_is_object(backup) || backup != txn_noted(records, "backup"))
                         continue;
                 if (json_object_set_new(backup, "path", json_string(path)) < 0 ||
-                    json_object_set_new(backup, "usec", json_integer(json_get_integer(record, "time", 0))) < 0 ||
+                    json_object_set_new(backup, "usec", json_integer(record->time)) < 0 ||
                     json_object_set(view, "backup", backup) < 0 ||
                     json_array_append(json_object_get(view, "backups"), backup) < 0)
                         return -ENOMEM;
@@ -112,7 +113,7 @@ static int add_backup(json_t *view, const json_t *records, const char *dir) {
 
 static int add_transaction(json_t *view, const char *jobs_dir, const char *id, unsigned node) {
         _cleanup_free_ char *dir = format("%s/%s/%u", jobs_dir, id, node), *why = NULL;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         int r;
 
         if (!dir)

@@ -39,6 +39,24 @@ typedef struct BoltMeta {
         uint64_t root, sequence, freelist, pages;
 } BoltMeta;
 
+/* clang-format off */
+DEFINE_RECORD(BackupMember, backup_member,
+        FIELD(address),
+        FIELD(name),
+        FIELD(peer_url),
+        FIELD(client_url));
+
+DEFINE_RECORD(BackupManifest, backup_manifest,
+        FIELD(dhetcd),
+        FIELD(usec),
+        FIELD(sha256),
+        FIELD(cluster_id),
+        FIELD(etcd_cluster_id),
+        FIELD_LIST(members, backup_member),
+        FIELD(clients),
+        FIELD(settings));
+/* clang-format on */
+
 Backup *backup_free(Backup *b) {
         if (!b)
                 return NULL;
@@ -47,7 +65,7 @@ Backup *backup_free(Backup *b) {
         if (b->package)
                 explicit_bzero(b->package, b->package_size);
         free(b->package);
-        json_decref(b->manifest);
+        backup_manifest_done(&b->manifest);
         json_decref(b->passwords);
         strv_free(b->locked_out);
         free(b->path);
@@ -101,18 +119,30 @@ static int read_entry(Archive *a, Entry *e, size_t max, char **ret, size_t *ret_
 }
 
 static int read_manifest(Archive *a, Entry *e, Backup *b, char **reterr) {
+        _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ char *text = NULL;
         size_t size;
         int r;
 
         r = read_entry(a, e, MANIFEST_SIZE_MAX, &text, &size);
         if (r >= 0) {
-                b->manifest = json_loadb(text, size, JSON_REJECT_DUPLICATES, NULL);
+                json = json_loadb(text, size, JSON_REJECT_DUPLICATES, NULL);
                 explicit_bzero(text, size);
         }
-        if (!json_is_object(b->manifest))
+        if (!json_is_object(json))
                 return fail(reterr, -EBADMSG, "%s is damaged: its backup.json is invalid", b->path);
-        return record_take_format(b->manifest, b->path, reterr);
+        r = record_take_format(json, b->path, reterr);
+        if (r < 0)
+                return r;
+
+        r = backup_manifest_read(json, &b->manifest, reterr);
+        if (r == -EBADMSG)
+                return fail_prefix(reterr, r, "%s is damaged: its backup.json is invalid", b->path);
+        if (r < 0)
+                return r;
+
+        b->has_manifest = true;
+        return 0;
 }
 
 /* Reads the manifest and the package. With `with_data`, etcd's data is located too. */
@@ -139,7 +169,7 @@ static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
                 if (archive_entry_filetype(e) != AE_IFREG)
                         continue;
 
-                if (streq(path, MANIFEST) && !b->manifest) {
+                if (streq(path, MANIFEST) && !b->has_manifest) {
                         r = read_manifest(a, e, b, reterr);
                         if (r < 0)
                                 return r;
@@ -150,15 +180,15 @@ static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
                 } else if (streq(path, SNAPSHOT) && with_data && archive_entry_size(e) > 0) {
                         b->offset = (uint64_t) archive_filter_bytes(a, 0);
                         b->bytes = (uint64_t) archive_entry_size(e);
-                        if (b->manifest)
+                        if (b->has_manifest)
                                 break;
                 }
         }
 
-        if (!b->manifest || (with_data && b->offset == 0))
+        if (!b->has_manifest || (with_data && b->offset == 0))
                 return fail(reterr, -EBADMSG, "%s is not a complete backup: it lacks %s", b->path,
-                            b->manifest ? SNAPSHOT : MANIFEST);
-        b->usec = (uint64_t) json_get_integer(b->manifest, "usec", (json_int_t) b->usec);
+                            b->has_manifest ? SNAPSHOT : MANIFEST);
+        b->usec = b->manifest.usec ?: b->usec;
         return 0;
 }
 
@@ -268,7 +298,7 @@ int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **
 
 int backup_check(Backup *b, const char *expected, char **reterr) {
         uint64_t size = b->bytes - (b->has_checksum ? DIGEST_SIZE : 0);
-        const char *recorded = json_get_string(b->manifest, "sha256");
+        const char *recorded = b->manifest.sha256;
         char at_end[DIGEST_HEX_SIZE];
         uint8_t end[DIGEST_SIZE];
         ssize_t n;
@@ -391,9 +421,9 @@ static int write_files(Archive *to, const char *files, char **reterr) {
         }
 }
 
-static int write_configuration(int fd, const json_t *manifest, const char *package, size_t package_size,
+static int write_configuration(int fd, const BackupManifest *manifest, const char *package, size_t package_size,
                                const char *files, char **reterr) {
-        _cleanup_json_ json_t *record = record_with_format(manifest);
+        _cleanup_json_ json_t *json = backup_manifest_write(manifest), *record = json ? record_with_format(json) : NULL;
         _cleanup_free_ char *text = record ? json_to_text(record, JSON_INDENT(2)) : NULL;
         _cleanup_(archive_freep) Archive *to = NULL;
         int r;
@@ -424,8 +454,8 @@ static int write_configuration(int fd, const json_t *manifest, const char *packa
         return 0;
 }
 
-int backup_write_configuration(const char *path, const json_t *manifest, const char *package, size_t package_size,
-                               const char *files, char **reterr) {
+int backup_write_configuration(const char *path, const BackupManifest *manifest, const char *package,
+                               size_t package_size, const char *files, char **reterr) {
         _cleanup_free_ char *temporary = format("%s.dhetcd-XXXXXX", path);
         _cleanup_close_ int fd = -EBADF;
         int r;

@@ -14,10 +14,29 @@
 #include <stdint.h>
 
 #include "basic/digest.h"
-#include "basic/json-util.h"
+#include "basic/record.h"
 
 #define BACKUP_SNAPSHOT "etcd.snapshot"
 #define BACKUP_CONFIGURATION "configuration.tar"
+
+typedef struct BackupMember {
+        const char *address, *name, *peer_url, *client_url;
+} BackupMember;
+DECLARE_RECORD_PART(BackupMember, backup_member);
+
+typedef struct BackupManifest {
+        Pool *pool;
+        const char *dhetcd; /* the version that wrote it */
+        uint64_t usec;
+        const char *sha256;
+        const char *cluster_id;      /* the vendor's */
+        const char *etcd_cluster_id; /* hexadecimal */
+        const BackupMember *members;
+        size_t n_members;
+        const json_t *clients;  /* the login of each client folder, by its name */
+        const json_t *settings; /* a host's answer to Settings */
+} BackupManifest;
+DECLARE_RECORD(BackupManifest, backup_manifest);
 
 typedef struct Backup {
         char *path;
@@ -26,10 +45,8 @@ typedef struct Backup {
         bool has_checksum;      /* the data ends with its SHA-256; a copied member/snap/db does not */
         uint64_t usec;          /* when it was made; CLOCK_REALTIME */
 
-        /* { "usec", "sha256", "cluster_id", "members": [ { "address", "name", "peer_url", "client_url" } ],
-         *   "clients": { FOLDER: { "user", "password" } }, "settings": a host's answer to Settings }.
-         * NULL if the backup has etcd's data only. */
-        json_t *manifest;
+        bool has_manifest; /* false: the backup has etcd's data only, and the manifest is empty */
+        BackupManifest manifest;
         char *package; /* NULL: it has none */
         size_t package_size;
 
@@ -57,8 +74,8 @@ int backup_check(Backup *b, const char *expected, char **reterr) _must_check_;
 int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **reterr) _must_check_;
 
 /* Durably writes a configuration.tar. `files` is a directory that only root can reach; `package` may be NULL. */
-int backup_write_configuration(const char *path, const json_t *manifest, const char *package, size_t package_size,
-                               const char *files, char **reterr) _must_check_;
+int backup_write_configuration(const char *path, const BackupManifest *manifest, const char *package,
+                               size_t package_size, const char *files, char **reterr) _must_check_;
 
 /* Writes a job's backup as one archive. */
 int backup_export(const Backup *b, int fd, char **reterr) _must_check_;

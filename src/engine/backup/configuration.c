@@ -13,22 +13,31 @@
 #include "proof.h"
 #include "txn/snapshot.h"
 
-static json_t *list_members(const Work *w) {
-        json_t *members = json_array();
+static int list_members(const Work *w, BackupManifest *manifest) {
+        BackupMember *members;
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                n++;
+        members = pool_calloc(&manifest->pool, n, sizeof(BackupMember));
+        if (!members)
+                return -ENOMEM;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_is_member(h))
-                        (void) json_array_append_new(members, json_pack("{ss ss* ss* ss*}", "address", h->address,
-                                                                        "name", h->name, "peer_url", h->peer_url,
-                                                                        "client_url", h->client_url));
-        return members;
+                        members[manifest->n_members++] = (BackupMember){ .address = h->address,
+                                                                         .name = h->name,
+                                                                         .peer_url = h->peer_url,
+                                                                         .client_url = h->client_url };
+        manifest->members = members;
+        return 0;
 }
 
 /* The vendor's cluster ID is the last part of what the link "latest" leads to. */
-static json_t *read_cluster_id(const Work *w) {
-        _cleanup_free_ char *real = w->roster.cluster_id ? NULL : realpath(DH_ETCD_LATEST, NULL);
+static const char *read_cluster_id(Pool **pool) {
+        const char *real = pool_take(pool, realpath(DH_ETCD_LATEST, NULL));
 
-        return real ? json_string(strrchr(real, '/') + 1) : json_string(w->roster.cluster_id);
+        return real ? strrchr(real, '/') + 1 : NULL;
 }
 
 /* A host without a member has no settings. Nor has one whose settings name a file that cannot be read. */
@@ -64,7 +73,7 @@ static int copy_files(const char *to, char **reterr) {
         return snapshot_copy_now(roots, to, reterr);
 }
 
-static int write_archive(const char *path, const json_t *manifest, const char *copies, char **reterr) {
+static int write_archive(const char *path, const BackupManifest *manifest, const char *copies, char **reterr) {
         _cleanup_free_ char *package = NULL;
         size_t size = 0;
         int r;
@@ -83,17 +92,25 @@ static int write_archive(const char *path, const json_t *manifest, const char *c
 int configuration_save(Work *w, const char *folder, const EtcdSnapshot *snapshot, uint64_t etcd_cluster_id,
                        char **reterr) {
         _cleanup_free_ char *path = format("%s/" BACKUP_CONFIGURATION, folder), *copies = format("%s/copies", w->dir);
-        _cleanup_json_ json_t *manifest = NULL;
+        _cleanup_(backup_manifest_done) BackupManifest manifest = {
+                .dhetcd = DHETCD_VERSION,
+                .usec = now_real(),
+                .sha256 = snapshot->sha256,
+        };
         int r;
 
-        manifest = json_pack("{ss sI ss so* so so so so*}", "dhetcd", DHETCD_VERSION, "usec", (json_int_t) now_real(),
-                             "sha256", snapshot->sha256, "cluster_id", read_cluster_id(w), "etcd_cluster_id",
-                             json_sprintf("%" PRIx64, etcd_cluster_id), "members", list_members(w), "clients",
-                             client_logins_read(), "settings", read_settings(w));
-        if (!path || !copies || !manifest)
+        manifest.cluster_id = w->roster.cluster_id ?: read_cluster_id(&manifest.pool);
+        manifest.etcd_cluster_id = pool_format(&manifest.pool, "%" PRIx64, etcd_cluster_id);
+        manifest.clients = pool_take_json(&manifest.pool, client_logins_read());
+        manifest.settings = pool_take_json(&manifest.pool, read_settings(w));
+        if (!path || !copies || !manifest.etcd_cluster_id || !manifest.clients)
                 return -ENOMEM;
 
-        r = write_archive(path, manifest, copies, reterr);
+        r = list_members(w, &manifest);
+        if (r < 0)
+                return r;
+
+        r = write_archive(path, &manifest, copies, reterr);
         (void) (remove_tree(copies) < 0);
         return r;
 }

@@ -125,7 +125,7 @@ static int sort_logins(Backup *b, json_t *present, const json_t *list, const jso
         if (!b->passwords)
                 return -ENOMEM;
 
-        json_object_foreach (json_object_get(b->manifest, "clients"), folder, login)
+        json_object_foreach ((json_t *) b->manifest.clients, folder, login)
                 if (json_is_true(json_array_get(works, find_login(list, login))) &&
                     json_object_set(b->passwords, folder, login) < 0)
                         return -ENOMEM;
@@ -206,9 +206,8 @@ static int ask_for_proof(Work *w, const HostFacts *own, json_t *logins, json_t *
         _cleanup_json_ json_t *request = NULL;
         int r, ran;
 
-        request = json_pack("{ss ss* ss ss sO}", "name", w->backup->path, "sha256",
-                            json_get_string(w->backup->manifest, "sha256"), "etcd", find_etcd(own), "scratch", scratch,
-                            "logins", logins);
+        request = json_pack("{ss ss* ss ss sO}", "name", w->backup->path, "sha256", w->backup->manifest.sha256, "etcd",
+                            find_etcd(own), "scratch", scratch, "logins", logins);
         if (!result_path)
                 return -ENOMEM;
         r = json_file_write(request_path, request, reterr);
@@ -239,7 +238,7 @@ int proof_run(Work *w, const char *name, const HostFacts *own, char **reterr) {
         Backup *b = w->backup;
         int r;
 
-        if (!present || !logins || list_logins(logins, json_object_get(b->manifest, "clients")) < 0 ||
+        if (!present || !logins || list_logins(logins, (json_t *) b->manifest.clients) < 0 ||
             list_logins(logins, present) < 0)
                 return -ENOMEM;
 

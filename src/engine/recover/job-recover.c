@@ -39,7 +39,7 @@ typedef enum Course {
         COURSE_TRANSACTION,  /* the engine goes on from the log */
 } Course;
 
-static Course choose_course(const json_t *records, bool retry) {
+static Course choose_course(const TxnRecords *records, bool retry) {
         TxnState state = txn_state_of(records);
 
         if (txn_state_is_final(state) || (state == TXN_STUCK && !retry))
@@ -144,7 +144,7 @@ static int claim_job(Work *w, const Recovery *how, Course course, char **reterr)
 }
 
 int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         Course course;
         int r;
 
@@ -199,7 +199,7 @@ static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const ch
 }
 
 int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 

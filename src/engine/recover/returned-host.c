@@ -76,7 +76,8 @@ static bool bring_to_end(Work *w, Host *h, JobEnd end, TxnState state) {
 
 /* Tries the listed hosts that `wanted` selects (NULL: all). Returns the number of hosts that are still listed. */
 static int follow_listed(Work *w, bool (*wanted)(Work *w, const Host *h), bool *ret_failed, char **reterr) {
-        _cleanup_json_ json_t *list = NULL, *still = json_array(), *records = NULL;
+        _cleanup_json_ json_t *list = NULL, *still = json_array();
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         TxnState state;
         JobEnd end;
         int r;

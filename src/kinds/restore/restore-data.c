@@ -69,7 +69,7 @@ static uint64_t old_cluster_id(const Backup *b, const View *v) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (m->health > MEMBER_OTHER)
                         return m->status.cluster_id;
-        return strtoull(json_get_string(b->manifest, "etcd_cluster_id") ?: "0", NULL, 16);
+        return strtoull(b->manifest.etcd_cluster_id ?: "0", NULL, 16);
 }
 
 static void report_backup(Work *w, bool bumps) {
@@ -79,14 +79,14 @@ static void report_backup(Work *w, bool bumps) {
 
         restore_say(w, "Found: %s was restored into a throwaway etcd and read: %" PRIu64 " KiB, revision %" PRId64 ".",
                     b->path, b->bytes >> 10, b->revision);
-        if (!b->manifest)
+        if (!b->has_manifest)
                 restore_say(w, "The backup has etcd's data only: no configuration, client folders, package or "
                                "cluster.cnf. The hosts keep theirs.");
         if (!b->has_checksum)
                 restore_say(w, "The backup is a copied database. It has no checksum, and lacks what etcd had only in "
                                "its WAL when it was copied.");
         restore_say(w, "Lost: everything that was written after %s%s, changes of etcd's users and passwords included.",
-                    backup_time(b->usec, time), b->manifest ? "" : " (the time of the file)");
+                    backup_time(b->usec, time), b->has_manifest ? "" : " (the time of the file)");
 
         if (b->changes_passwords)
                 restore_say(w, "The client folders and the package on the job's hosts get the passwords of the backup. "

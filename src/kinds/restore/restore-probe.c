@@ -30,11 +30,9 @@ static void probe_done(Probe *p) {
 
 /* A client without a login still shows whether an etcd runs at an address. */
 static int assume_members_of_backup(Work *w, Probe *p, char **reterr) {
-        json_t *member;
-        size_t i;
         int r;
 
-        if (!w->backup->manifest || !w->backup->package || !json_get_string(w->backup->manifest, "cluster_id"))
+        if (!w->backup->has_manifest || !w->backup->package || !w->backup->manifest.cluster_id)
                 return fail(reterr, -ENOENT,
                             "this host has no etcd configuration, and %s contains none. Use an archive from \"dhetcd "
                             "backup --export\", or let the installer create a cluster and restore into that",
@@ -42,13 +40,12 @@ static int assume_members_of_backup(Work *w, Probe *p, char **reterr) {
 
         p->from_backup = true;
         view_cluster_done(&p->view.cluster);
-        json_array_foreach (json_object_get(w->backup->manifest, "members"), i, member) {
+        FOREACH_ITEM (member, &w->backup->manifest, members) {
                 ViewMember *m;
 
-                if (i >= JOB_NODES_MAX || !json_get_string(member, "name") || !json_get_string(member, "peer_url"))
+                if (w->backup->manifest.n_members > JOB_NODES_MAX || !member->name || !member->peer_url)
                         return fail(reterr, -EBADMSG, "%s is damaged: its list of members is invalid", w->backup->path);
-                r = view_assume_member(&p->view, json_get_string(member, "name"), json_get_string(member, "peer_url"),
-                                       NULL, &m);
+                r = view_assume_member(&p->view, member->name, member->peer_url, NULL, &m);
                 if (r < 0)
                         return r;
         }
@@ -186,7 +183,7 @@ static int find_cluster_id(Work *w, const Probe *p, char **reterr) {
                 id = h->facts.cluster_id;
         }
 
-        id = id ?: json_get_string(w->backup->manifest, "cluster_id");
+        id = id ?: w->backup->manifest.cluster_id;
         if (!id || *id == '\0' || *id == '.' || strchr(id, '/'))
                 return fail(reterr, -ENOENT, "neither a member's link %s nor the backup names the cluster",
                             DH_ETCD_LATEST);
@@ -195,7 +192,7 @@ static int find_cluster_id(Work *w, const Probe *p, char **reterr) {
 }
 
 static int plan_fresh_hosts(Work *w, View *v, char **reterr) {
-        bool same_cluster = streq(w->roster.cluster_id, json_get_string(w->backup->manifest, "cluster_id"));
+        bool same_cluster = streq(w->roster.cluster_id, w->backup->manifest.cluster_id);
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 ViewHost *host = view_host(v, h->address);

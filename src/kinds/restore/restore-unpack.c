@@ -63,7 +63,7 @@ static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
         const UnpackRequest request = {
                 .number = number,
                 .values = values,
-                .settings = json_object_get(w->backup->manifest, "settings"),
+                .settings = w->backup->manifest.settings,
                 .membership = membership,
         };
         return host_unpack(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);

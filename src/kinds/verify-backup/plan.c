@@ -14,16 +14,14 @@
 static int check_package(Work *w, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
         const Backup *b = w->backup;
-        json_t *member;
-        size_t i;
         int r;
 
         r = b->package ? package_archive_read(b->package, b->package_size, &package, reterr) : 0;
         if (r < 0)
                 return fail_prefix(reterr, r, "the package in %s is damaged", b->path);
 
-        json_array_foreach (json_object_get(b->manifest, "members"), i, member) {
-                const char *address = json_get_string(member, "address");
+        FOREACH_ITEM (member, &b->manifest, members) {
+                const char *address = member->address;
 
                 if (address && address_check(address) >= 0 && restore_package_number(b, address) == 0)
                         work_event(
@@ -50,7 +48,7 @@ static int summarize(Work *w, char **reterr) {
                             json_sprintf("%s was restored into a throwaway etcd and read: %" PRIu64
                                          " KiB of %s, revision %" PRId64 "%s",
                                          b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision,
-                                         b->manifest ? "" : "; it has no configuration and no passwords"),
+                                         b->has_manifest ? "" : "; it has no configuration and no passwords"),
                             reterr);
 }
 
