@@ -16,7 +16,6 @@ basic_sources = files(
   'text-diff.c',
   'threads.c',
   'time-of-day.c',
-  'unix-socket.c',
   'untrusted-path.c',
   'xattr.c',
 )

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* dhetcd-host METHOD, started by dhetcdd, and dhetcd-host METHOD JOB STEP, its transient unit; see method.h. With a
- * fingerprint as a further argument, the unit first stands by; see unit/standby.h. */
+/* dhetcd-host METHOD, started by dhetcdd, and dhetcd-host METHOD JOB STEP, its transient unit; see method.h. */
 
 #include "method.h"
 
@@ -17,7 +16,6 @@
 #include "host/methods/try-connect.h"
 #include "host/scripts/script.h"
 #include "protocol/method-files.h"
-#include "standby.h"
 
 typedef struct Method {
         const char *name;
@@ -40,6 +38,7 @@ static void call_done(Call *c) {
 
         sd_bus_flush_close_unref(c->bus);
         sd_event_unref(event);
+        host_request_done(&c->request);
         json_decref(c->json);
         admin_user_done(&c->admin);
         free(c->dir);
@@ -71,47 +70,45 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
                 return r;
 
         c->flags = method_flags(c->method);
-        c->again = json_is_true(json_object_get(c->json, "again"));
-        c->job = json_get_string(c->json, "job");
-        c->step = json_get_string(c->json, "step");
+        c->job = c->request.call.job;
+        c->step = c->request.call.step;
         c->dir = c->job ? format("%s/%s", DHETCD_HOST_DIR, c->job) : NULL;
         if (c->job && !c->dir)
                 return -ENOMEM;
         /* A unit cannot ask for addresses. */
         (void) snprintf(c->address, sizeof(c->address), "%s",
-                        json_get_string(c->json, "host") ?: host_own_address((char[256]){ "" }));
+                        c->request.call.host ?: host_own_address((char[256]){ "" }));
         r = open_call_bus(c, reterr);
         if (r < 0)
                 return r;
         if ((c->flags & METHOD_CHANGES) && !is_unit)
                 return call_run_unit(c, ret, reterr);
         if (c->flags & METHOD_ADMIN)
-                r = admin_user_read(c->bus, json_object_get(c->json, "admin"), &c->admin, reterr);
+                r = admin_user_read(c->bus, c->request.call.admin, &c->admin, reterr);
         return r < 0 ? r : method->run(c, ret, reterr);
 }
 
-/* Returns 1 with the stored request, or 0 if the unit has only stood by. `fingerprint` is NULL unless it is to. */
-static int read_unit_request(Call *c, const char *job, const char *step, const char *fingerprint, MethodFiles *files,
-                             char **reterr) {
+/* A unit finds its request in a file. */
+static int read_unit_request(Call *c, const char *job, const char *step, MethodFiles *files, char **reterr) {
         int r;
 
         r = method_files(job, step, c->method, files);
         if (r < 0)
                 return r;
 
-        /* A call removes the result before it wakes the unit; only the repetition of a finished call leaves it. */
-        if (fingerprint && (!standby_wait(files->standby, fingerprint) || path_exists(files->result) > 0))
-                return 0;
+        return json_file_read(files->request, &c->json, reterr);
+}
 
-        r = json_file_read(files->request, &c->json, reterr);
-        if (r < 0)
-                return r;
+static json_t *make_result(int error, const json_t *answer, const char *why) {
+        _cleanup_json_ json_t *empty = json_object();
 
-        return 1;
+        if (error < 0)
+                return method_result_write(&(MethodResult){ .error = error, .why = error_text(why, error) });
+        return method_result_write(&(MethodResult){ .answer = answer ?: empty });
 }
 
 int main(int argc, char *argv[]) {
-        bool is_unit = argc == 4 || argc == 5;
+        bool is_unit = argc == 4;
         _cleanup_(method_files_done) MethodFiles files = {};
         _cleanup_json_ json_t *answer = NULL, *result = NULL;
         _cleanup_(call_done) Call c = {};
@@ -125,7 +122,7 @@ int main(int argc, char *argv[]) {
         if (argc == 5 && streq(argv[1], "defrag"))
                 return defrag_copy_main(argv[2], argv[3], argv[4]);
         if (argc != 2 && !is_unit) {
-                fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP [FINGERPRINT]]\n"
+                fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\n"
                                 "       dhetcd-host exec DEVICE SCRIPT [ARGUMENT]...\n"
                                 "       dhetcd-host connect [https://ADDRESS:PORT]...\n"
                                 "       dhetcd-host defrag check|run DATA-DIR PROGRAM\n"
@@ -133,17 +130,14 @@ int main(int argc, char *argv[]) {
                 return 2;
         }
         c.method = argv[1];
-        if (is_unit) {
-                r = read_unit_request(&c, argv[2], argv[3], argv[4], &files, &why);
-                if (r == 0)
-                        return EXIT_SUCCESS;
-        } else
+        if (is_unit)
+                r = read_unit_request(&c, argv[2], argv[3], &files, &why);
+        else
                 r = method_read_fd(STDIN_FILENO, &c.json, &why);
         if (r >= 0)
                 r = run_method(&c, is_unit, &answer, &why);
 
-        result = r < 0 ? json_pack("{si ss}", "error", r, "why", error_text(why, r))
-                       : json_pack("{so}", "answer", answer ? json_incref(answer) : json_object());
+        result = make_result(r, answer, why);
         if (is_unit)
                 CALL_FAILPOINT(&c, "ended");
         r = is_unit ? json_file_write(files.result, result, &unwritten)

@@ -11,7 +11,6 @@ host_sources = files(
   'places.c',
   'run-unit.c',
   'stage.c',
-  'standby.c',
   'stop.c',
   'unit-files.c',
   'writable.c',

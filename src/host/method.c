@@ -21,7 +21,7 @@ unsigned method_flags(const char *name) {
 }
 
 uint64_t call_timeout(const Call *c) {
-        return method_timeout(c->json);
+        return host_call_timeout(&c->request.call);
 }
 
 char *call_snapshot(const Call *c, const char *step) {

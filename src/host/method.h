@@ -5,7 +5,7 @@
  * checked rights and lock; it starts "dhetcd-host METHOD" with the request on its standard input, and sends
  * what comes out of it to whoever asked. A method that changes something goes on when its connection is lost or dhetcdd
  * is restarted: as the transient unit dhetcd-host-JOB-STEP-METHOD.service, which the first process waits for
- * (unit/run-unit.c), and the same call again finds. */
+ * (run-unit.c), and the same call again finds. */
 
 #include <stdint.h>
 #include <systemd/sd-bus.h>
@@ -26,7 +26,6 @@ typedef struct Call {
         char *dir;              /* host/JOB */
         json_t *json;           /* the request as it came */
         HostRequest request;    /* borrows from `json` */
-        bool again;             /* an earlier call of this method in this step was begun */
         const void *userdata;   /* of a method, for its StageWork */
         char address[256];      /* of this host */
         AdminUser admin;        /* METHOD_ADMIN */

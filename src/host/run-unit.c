@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* A call that changes this host, as a transient unit: its request and its result are files. Where one of that name runs
- * already, since whoever started it has died, it is waited for. Standby starts the unit before its call comes. */
+ * already, since whoever started it has died, it is waited for. */
 
 #include <time.h>
 
@@ -12,7 +12,6 @@
 #include "basic/string-util.h"
 #include "method.h"
 #include "protocol/method-files.h"
-#include "standby.h"
 #include "systemd/unit-properties.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
@@ -26,11 +25,9 @@ static void pause_shortly(void) {
         (void) nanosleep(&(struct timespec){ .tv_nsec = PAUSE_NSEC }, NULL);
 }
 
-/* `fingerprint` makes it a unit that stands by; else NULL. */
-static int method_unit_message(const Call *c, const char *unit, char *const *writable, const char *fingerprint,
-                               sd_bus_message **ret) {
+static int method_unit_message(const Call *c, const char *unit, char *const *writable, sd_bus_message **ret) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
-        const char *const argv[] = { program, c->method, c->job, c->step, fingerprint, NULL };
+        const char *const argv[] = { program, c->method, c->job, c->step, NULL };
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
         UnitProperties p;
         int r;
@@ -50,20 +47,6 @@ static int method_unit_message(const Call *c, const char *unit, char *const *wri
         return unit_properties_close(&p, ret);
 }
 
-/* Returns whether the call's unit stood by, and is now executing the stored request. */
-static bool wake_unit(const Call *c, const MethodFiles *files) {
-        _cleanup_strv_ char **writable = NULL;
-        char fingerprint[DIGEST_HEX_SIZE];
-
-        if (path_exists(files->standby) <= 0)
-                return false;
-        if (call_find_writable(c, &writable, NULL) < 0 ||
-            standby_fingerprint(writable, call_timeout(c), fingerprint) < 0)
-                return false;
-
-        return standby_wake(files->standby, fingerprint);
-}
-
 /* ---- the end ---- */
 
 static int read_result(const MethodFiles *files, const char *unit, const char *how, json_t **ret, char **reterr) {
@@ -78,28 +61,12 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
         return method_answer(result, ret, reterr);
 }
 
-static int wait_for_woken_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
-        _cleanup_(unit_state_done) UnitState state = {};
-        _cleanup_free_ char *why = NULL;
-        int r;
-
-        r = unit_read_state(c->bus, unit, &state, reterr);
-        if (r < 0)
-                return r;
-        if (state.job != 0)
-                (void) (unit_run_attach(c->bus, state.job, unit, call_timeout(c) + GRACE, &why) < 0);
-
-        return read_result(files, unit, why ?: "its unit has ended", ret, reterr);
-}
-
-/* The earlier call may have died before it woke a unit that stands by. Returns 1, or 0 if that unit has ended without
- * executing the request. */
+/* Returns 1, or 0 if the unit of the earlier call has ended without executing the request. */
 static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
                                  char **reterr) {
         _cleanup_free_ char *why = NULL;
         int r;
 
-        (void) wake_unit(c, files);
         r = unit_run_attach(c->bus, job, unit, call_timeout(c) + GRACE, &why);
         if ((r >= 0 || r == -ENXIO) && path_exists(files->result) == 0)
                 return 0;
@@ -115,20 +82,17 @@ static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const 
 
 /* The files are those of the newest call of this method in this step, which may have had a different request. */
 static bool is_same_request(const Call *c, const MethodFiles *files) {
-        /* They say nothing of what is done. */
-        static const char *const others[] = { "admin", "again", "by", "host", "timeout" };
-        _cleanup_json_ json_t *before = NULL, *now = json_copy(c->json);
+        _cleanup_json_ json_t *stored = NULL, *before = NULL, *now = NULL;
 
-        if (json_file_read(files->request, &before, NULL) < 0 || !now)
+        if (json_file_read(files->request, &stored, NULL) < 0)
                 return false;
-        for (size_t i = 0; i < ELEMENTSOF(others); i++) {
-                (void) json_object_del(before, others[i]);
-                (void) json_object_del(now, others[i]);
-        }
+
+        before = host_request_identity(stored);
+        now = host_request_identity(c->json);
         return json_equal(before, now);
 }
 
-/* PID 1 may not yet have unloaded an ended unit of the same name, or one that is to stand by may not listen yet. */
+/* PID 1 may not yet have unloaded an ended unit of the same name. */
 static int run_method_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
         uint64_t deadline = now_boot() + EXISTS_TIMEOUT;
 
@@ -138,14 +102,11 @@ static int run_method_unit(const Call *c, const MethodFiles *files, const char *
                 _cleanup_strv_ char **writable = NULL;
                 int r;
 
-                if (wake_unit(c, files))
-                        return wait_for_woken_unit(c, files, unit, ret, reterr);
-
                 r = call_find_writable(c, &writable, reterr);
                 if (r < 0)
                         return r;
 
-                r = method_unit_message(c, unit, writable, /* fingerprint= */ NULL, &m);
+                r = method_unit_message(c, unit, writable, &m);
                 if (r < 0)
                         return r;
 
@@ -204,9 +165,11 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
 
         if (r < 0)
                 return r;
-        if (json_object_set_new(c->json, "host", json_string(c->address)) < 0 ||
-            json_object_set_new(c->json, "again", json_boolean(path_exists(files.request) != 0)) < 0)
-                return -ENOMEM;
+
+        r = host_call_add(c->json, &(HostCall){ .host = c->address, .again = path_exists(files.request) != 0 });
+        if (r < 0)
+                return r;
+
         r = find_earlier(c, &files, unit, ret, reterr);
         if (r != 0)
                 return r < 0 ? r : 0;
@@ -226,54 +189,4 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) {
 
         CALL_FAILPOINT(c, "stored");
         return run_method_unit(c, &files, unit, ret, reterr);
-}
-
-/* ---- Standby ---- */
-
-static int start_standby_unit(const Call *c, char **reterr) {
-        _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        _cleanup_strv_ char **writable = NULL;
-        char fingerprint[DIGEST_HEX_SIZE];
-        int r;
-
-        if (!unit)
-                return -ENOMEM;
-
-        r = call_find_writable(c, &writable, reterr);
-        if (r < 0)
-                return r;
-
-        r = standby_fingerprint(writable, call_timeout(c), fingerprint);
-        if (r < 0)
-                return r;
-
-        r = method_unit_message(c, unit, writable, fingerprint, &m);
-        if (r < 0)
-                return r;
-
-        return unit_call(c->bus, m, unit, GRACE, NULL, reterr);
-}
-
-int standby_run(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_(method_files_done) MethodFiles files = {};
-        Call coming = *c;
-        int r;
-
-        coming.method = c->request.standby.method ?: "";
-        coming.flags = method_flags(coming.method);
-        if (!c->step || !(coming.flags & METHOD_CHANGES) || (coming.flags & METHOD_UNDOES))
-                return fail(reterr, -EINVAL, "Standby needs a step, and a method that changes the host");
-
-        r = method_files(c->job, c->step, coming.method, &files);
-        if (r < 0)
-                return r;
-        if (path_exists(files.request) != 0) /* the call has come already */
-                return 0;
-
-        r = make_folder(c, reterr);
-        if (r < 0)
-                return r;
-
-        return start_standby_unit(&coming, reterr);
 }

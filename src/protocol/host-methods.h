@@ -2,7 +2,7 @@
 #pragma once
 
 /* Every method of org.dhetcd1.Host, declared once: NAME(s request) → (s answer), two JSON objects. host-requests.h
- * has the requests, and host-client.h the answers. X(name, function, flags). The server's tables, the client's names,
+ * has the requests, and host-answers.h the answers. X(name, function, flags). The server's tables, the client's names,
  * the bus policy (polkit/meson.build) and the check of org.dhetcd1(5) are made from these lines. */
 
 typedef enum MethodFlags {
@@ -24,6 +24,7 @@ typedef enum MethodFlags {
         X(Unlock, unlock, 0)                                                                                           \
         X(Recall, recall, METHOD_INSPECTS)                                                                             \
         X(TakeLock, take_lock, 0)                                                                                      \
+        X(Standby, standby, METHOD_LOCKED)                                                                             \
         X(Deliver, deliver, METHOD_LOCKED | METHOD_LARGE)
 
 /* What is asked of the host, or done to it, by a process of its own: src/host. */
@@ -40,7 +41,6 @@ typedef enum MethodFlags {
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(Settings, settings, 0)                                                                                       \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
-        X(Standby, standby, METHOD_LOCKED)                                                                             \
         X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                            \
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
         X(Configure, configure, METHOD_DOES)                                                                           \

@@ -4,9 +4,7 @@
 /* The arguments of the methods of org.dhetcd1.Host, one struct for each. On the bus a request is a JSON object, whose
  * members have the names of the struct's. One table in host-requests.c serves both the writer and the reader.
  *
- * Every request may also have "job", "step", "timeout" in microseconds, and "by", the address of the job's host. A
- * struct owns nothing: it borrows from its caller, or from the JSON that it was read from. An argument that is absent
- * is NULL, false or 0.
+ * Every request also has the members of a HostCall. An argument that is absent is NULL, false or 0.
  *
  * A `membership` says who is in the cluster, as deephaven/clients/membership.h describes. Its members stand beside the
  * request's own, so the reader sets it to the whole request. */
@@ -15,10 +13,30 @@
 #include <stdint.h>
 
 #include "basic/json-util.h"
+#include "host-answers.h"
+
+typedef struct HostCall {
+        const char *job, *step;
+        const char *by;   /* the address of the job's host */
+        uint64_t timeout; /* microseconds for the call's scripts and units; 0: the default */
+
+        /* The called host adds these for its own processes, and ignores those of a caller. */
+        const AdminUserAnswer *admin; /* its last answer to AdminUser */
+        const char *host;             /* its address, which a unit without a network cannot find out */
+        bool again;                   /* an earlier call of this method in this step was begun */
+} HostCall;
+DECLARE_RECORD_PART(HostCall, host_call);
+
+/* Adds the members of `call` that are set to a request. */
+int host_call_add(json_t *request, const HostCall *call) _must_check_;
+/* Removes the members that only the called host may set. */
+void host_call_drop_private(json_t *request);
+uint64_t host_call_timeout(const HostCall *call);
 
 /* ---- what a host records of a job ---- */
 
 typedef struct LockRequest {
+        Pool *pool;
         const char *coordinator; /* the address of the job's host */
         /* Kept as host/JOB/plan.json, with which another host can take the job over:
          * { "job": { "job", "kind", "nodes", "options", "uid", "user", "queued_usec" }, "plan": {…},
@@ -29,16 +47,19 @@ typedef struct LockRequest {
 } LockRequest;
 
 typedef struct UnlockRequest {
+        Pool *pool;
         const char *outcome; /* "succeeded" or "rolled-back"; a manual Unlock passes none */
 } UnlockRequest;
 
 typedef struct TakeLockRequest {
-        const json_t *from; /* the addresses of the hosts that are lost */
+        Pool *pool;
+        char *const *from; /* the addresses of the hosts that are lost */
         const char *coordinator;
 } TakeLockRequest;
 
 /* Either a package or a part of a backup, as Base64. */
 typedef struct DeliverRequest {
+        Pool *pool;
         const char *package, *digest;
         const char *backup;
         int64_t offset;
@@ -47,43 +68,44 @@ typedef struct DeliverRequest {
 /* ---- questions ---- */
 
 typedef struct ScriptOutputRequest {
+        Pool *pool;
         const char *script; /* generate, unpackage-server, unpackage-client or enable */
 } ScriptOutputRequest;
 
 typedef struct TryConnectRequest {
-        const json_t *urls;
+        Pool *pool;
+        char *const *urls;
 } TryConnectRequest;
 
 /* protocol/survey.h describes each argument, with its part of the answer. */
 typedef struct SurveyRequest {
+        Pool *pool;
         const json_t *peers, *listen, *clients;
         const json_t *configure; /* a ConfigureRequest as JSON */
         const char *etcd, *etcd_user;
-        bool package, cnf, stay;
+        bool package, cnf;
 } SurveyRequest;
 
 /* ---- changes ---- */
 
 typedef struct SetTimerRequest {
+        Pool *pool;
         const char *node;
         const json_t *schedule; /* NULL removes the timer */
 } SetTimerRequest;
 
-/* Starts the unit of a call that is to come with the same job, step and timeout. It changes nothing until then. */
-typedef struct StandbyRequest {
-        const char *method;
-} StandbyRequest;
-
 /* Runs config_generator.sh on copies. The package gets the present passwords and trusts the members. It is kept as
  * host/JOB/package/dh_etcd_config.tgz, and nothing else is changed. */
 typedef struct GenerateRequest {
-        const json_t *servers; /* addresses, in the order of the node numbers */
+        Pool *pool;
+        char *const *servers; /* addresses, in the order of the node numbers */
         const char *cluster_id;
         const json_t *membership;
 } GenerateRequest;
 
 /* Runs config_packager.sh on copies with the delivered package, and replaces the host's files by the result. */
 typedef struct UnpackRequest {
+        Pool *pool;
         const char *number;     /* of the node in the package */
         const json_t *values;   /* of config.yaml: { KEY: s } */
         const json_t *settings; /* a member's answer to Settings */
@@ -93,6 +115,7 @@ typedef struct UnpackRequest {
 
 /* Edits the files of a host that has a configuration. */
 typedef struct ConfigureRequest {
+        Pool *pool;
         bool check;           /* nothing is changed; a file that cannot be edited is an error, not a warning */
         const char *made;     /* the files that this earlier step has prepared are applied first */
         const json_t *values; /* of config.yaml: { KEY: s }; null removes the key */
@@ -102,35 +125,42 @@ typedef struct ConfigureRequest {
         const char *trust;        /* of dhetcd 1.0: for both */
 
         const json_t *membership; /* the client folders and the package follow it */
-        const json_t *clients;    /* the members' addresses, if a delivered package replaces the host's own */
+        char *const *clients;     /* the members' addresses, if a delivered package replaces the host's own */
         const char *without;      /* the address of the member that is removed */
         bool renew;               /* the host was not in the cluster, so its endpoints may have missed earlier jobs */
 
-        const json_t *passwords;       /* after a restore: { FOLDER: { "user", "password" } } */
-        const json_t *etcd_cluster_id; /* after a restore: { "from", "to" } in hexadecimal, for the files cluster_id */
+        const json_t *passwords; /* after a restore: { FOLDER: { "user", "password" } } */
+        struct {
+                const char *from, *to; /* hexadecimal */
+        } etcd_cluster_id;             /* after a restore, for the files cluster_id */
 } ConfigureRequest;
 
 /* Runs enable_dh_etcd_systemd.sh on the host itself. */
 typedef struct EnableRequest {
+        Pool *pool;
         int64_t stall_timeout; /* microseconds for which etcd may store no data; 0: the call's timeout */
 } EnableRequest;
 
 /* Makes an empty data directory that belongs to etcd and the group of DH_ADMIN_USER. */
 typedef struct PrepareDataDirectoryRequest {
+        Pool *pool;
         bool move_aside; /* a directory that has data is moved aside instead of refused */
 } PrepareDataDirectoryRequest;
 
 /* Fills the data directory with a copy of the data that this step has moved aside. */
 typedef struct FillDataDirectoryRequest {
+        Pool *pool;
         const char *snapshot; /* of dhetcd 1.0: instead restores the backup of this job, as a cluster of one member */
 } FillDataDirectoryRequest;
 
 typedef struct DefragmentRequest {
+        Pool *pool;
         bool check; /* etcd keeps running, and only the preconditions are checked */
 } DefragmentRequest;
 
 /* host/certificates/renew.h describes the phases. */
 typedef struct RenewRequest {
+        Pool *pool;
         const char *phase;
         const char *number; /* of the member in the delivered package; NULL on a host without a member */
         const json_t *membership;
@@ -144,19 +174,23 @@ typedef struct RenewRequest {
  *   finish          records the job as the origin of this host's data, after which it cannot be undone
  *   start           finishes, unblocks and starts, if this host's copy of the plan says "decided" */
 typedef struct RestoreRequest {
+        Pool *pool;
         const char *action;
 
         const char *sha256, *cluster, *token; /* for "stage": the backup's digest, and the arguments of etcdutl */
         int64_t bump;                         /* by how much the revision is raised */
         bool keep_used;                       /* an undo keeps restored data on which etcd has run */
 
-        const char *kind;       /* for "finish" and "start": of the job */
-        const json_t *left_out; /* the addresses of the members that take no part */
+        const char *kind;      /* for "finish" and "start": of the job */
+        char *const *left_out; /* the addresses of the members that take no part */
 } RestoreRequest;
 
 typedef struct ManageUnitRequest {
-        const char *verb;    /* start, stop, restart, enable or disable */
-        const json_t *alone; /* { "cluster": ID, "member": ID }: the only member is told to elect itself */
+        Pool *pool;
+        const char *verb; /* start, stop, restart, enable or disable */
+        struct {
+                const char *cluster, *member; /* etcd's IDs in hexadecimal */
+        } alone;                              /* if set, the only member is told to elect itself */
 } ManageUnitRequest;
 
 /* X(method, function). A method that is not listed has no arguments of its own. */
@@ -181,23 +215,24 @@ typedef struct ManageUnitRequest {
         X(TryConnect, try_connect)                                                                                     \
         X(Survey, survey)                                                                                              \
         X(SetTimer, set_timer)                                                                                         \
-        X(Standby, standby)                                                                                            \
         HOST_CHANGE_REQUESTS(X)
 
-/* The writers return NULL if memory runs out or a string is not UTF-8. The result shares no JSON with the request, so
- * threads may write the same request. The readers refuse an argument of the wrong type with -EINVAL, and ignore one
- * that they do not know. */
-#define DECLARE(method, function)                                                                                      \
-        json_t *function##_request_write(const method##Request *request);                                              \
-        int function##_request_read(const json_t *json, method##Request *ret, char **reterr) _must_check_;
+#define DECLARE(method, function) DECLARE_RECORD(method##Request, function##_request);
 HOST_REQUESTS(DECLARE)
 #undef DECLARE
 
 /* The request of any method. Only the member of that method is set; the others are empty. */
 typedef struct HostRequest {
+        Pool *pool;
+        HostCall call;
 #define MEMBER(method, function) method##Request function;
         HOST_REQUESTS(MEMBER)
 #undef MEMBER
 } HostRequest;
 
+/* Refuses an invalid argument with -EINVAL, and ignores an unknown one. The request borrows from `json`. The caller calls host_request_done() also after a failure. */
 int host_request_read(const char *method, const json_t *json, HostRequest *ret, char **reterr) _must_check_;
+void host_request_done(HostRequest *request);
+
+/* Returns a shallow copy of a request without the members that may differ when the call is repeated; NULL on OOM. */
+json_t *host_request_identity(const json_t *request);

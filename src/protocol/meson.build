@@ -2,6 +2,7 @@
 # What programs tell each other, and what they store.
 protocol_sources = files(
   'forecast.c',
+  'host-answers.c',
   'host-facts.c',
   'host-requests.c',
   'job-kind.c',

@@ -9,35 +9,40 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 
-#define TIMEOUT_DEFAULT (180 * USEC_PER_SEC) /* of those that are given none */
 #define SIZE_MAX_OF_FILE (8 * 1024 * 1024)
 
 int method_files(const char *job, const char *step, const char *method, MethodFiles *ret) {
         *ret = (MethodFiles){
                 .request = format("%s/%s/" CALLS_FOLDER "/%s.%s.request", DHETCD_HOST_DIR, job, step, method),
                 .result = format("%s/%s/" CALLS_FOLDER "/%s.%s.result", DHETCD_HOST_DIR, job, step, method),
-                .standby = format("%s/%s/" CALLS_FOLDER "/%s.%s.standby", DHETCD_HOST_DIR, job, step, method),
         };
-        return ret->request && ret->result && ret->standby ? 0 : -ENOMEM;
+        return ret->request && ret->result ? 0 : -ENOMEM;
 }
 
 void method_files_done(MethodFiles *f) {
         free(f->request);
         free(f->result);
-        free(f->standby);
 }
+
+/* clang-format off */
+DEFINE_RECORD(MethodResult, method_result,
+        FIELD(answer),
+        FIELD(error, .empty = EMPTY_OMIT),
+        FIELD(why));
+/* clang-format on */
 
 int method_answer(const json_t *result, json_t **ret, char **reterr) {
-        int r = (int) json_get_integer(result, "error", 0);
+        _cleanup_(method_result_done) MethodResult read = {};
+        int r;
 
+        r = method_result_read(result, &read, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s", json_get_string(result, "why") ?: strerror(-r));
-        *ret = json_incref(json_object_get(result, "answer"));
-        return 0;
-}
+                return r;
+        if (read.error < 0)
+                return fail(reterr, read.error, "%s", error_text(read.why, read.error));
 
-uint64_t method_timeout(const json_t *request) {
-        return (uint64_t) json_get_integer(request, "timeout", (json_int_t) TIMEOUT_DEFAULT);
+        *ret = json_incref((json_t *) read.answer);
+        return 0;
 }
 
 int method_write_fd(int fd, const json_t *v, char **reterr) {

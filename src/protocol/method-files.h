@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a call is asked, and what it answers, as JSON: {"job", "step", "timeout", …} and {"answer": {…}}, or {"error":
- * errno, "why": s}. dhetcdd and dhetcd-host hand it to each other by descriptors, and to a transient unit by two files
- * in host/JOB/calls. */
+/* dhetcdd and dhetcd-host hand the request and the result of a call to each other by descriptors, and to a transient unit by two files in host/JOB/calls. */
 
 #include <stdint.h>
 
 #include "basic/json-util.h"
+#include "basic/record.h"
 
 /* In host/JOB, for root alone, until the host is released. */
 #define PACKAGE_FOLDER "package" /* the delivered package */
@@ -21,16 +20,21 @@
 
 typedef struct MethodFiles {
         char *request, *result;
-        char *standby; /* a socket, while the unit waits for its call */
 } MethodFiles;
 
 int method_files(const char *job, const char *step, const char *method, MethodFiles *ret) _must_check_;
 void method_files_done(MethodFiles *f);
 
+typedef struct MethodResult {
+        Pool *pool;
+        const json_t *answer;
+        int error; /* a negative errno, or 0 with an answer */
+        const char *why;
+} MethodResult;
+DECLARE_RECORD(MethodResult, method_result);
+
 /* Extracts the answer or the error from a result. */
 int method_answer(const json_t *result, json_t **ret, char **reterr) _must_check_;
-/* How long the scripts and units of a request may take, in microseconds. */
-uint64_t method_timeout(const json_t *request);
 
 /* Write to and read from a file descriptor. Reading starts at the beginning, and returns -ENODATA if nothing was
  * written. */

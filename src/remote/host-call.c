@@ -32,7 +32,6 @@ struct HostClient {
         char *coordinator; /* who works on the transactions of the calls; NULL: it is not said */
         char *unusable;    /* why there can be no ssh command; every call says so */
         int cancel_fd;
-        bool ahead;                            /* see host_client_set_ahead() */
         HostUnreachableHandler on_unreachable; /* or NULL */
         void *on_unreachable_userdata;
         HostConnection *connection;
@@ -411,18 +410,6 @@ static int read_host_answer(sd_bus_message *m, json_t **ret) {
         return json_is_object(*ret) ? 0 : -EBADMSG;
 }
 
-void host_client_set_ahead(HostClient *h, bool ahead) {
-        h->ahead = ahead;
-}
-
-/* A call that cannot be sent is left to its repetition, which reports the failure. */
-static void send_ahead(HostClient *h, const Call *call) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-
-        if (h->connection && make_message(h, call, &m) >= 0 && sd_bus_message_set_expect_reply(m, false) >= 0)
-                (void) sd_bus_send(h->connection->bus, m, NULL);
-}
-
 int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
                      char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
@@ -431,17 +418,11 @@ int host_client_call(HostClient *h, const char *method, json_t *request, uint64_
         _cleanup_free_ char *text = NULL;
         int r;
 
-        if (!request || (h->coordinator && json_object_set_new(request, "by", json_string(h->coordinator)) < 0))
+        if (!request || host_call_add(request, &(HostCall){ .by = h->coordinator }) < 0)
                 return -ENOMEM;
         text = json_to_text(request, JSON_COMPACT);
         if (!text)
                 return -ENOMEM;
-        if (h->ahead) {
-                assert(!ret);
-                send_ahead(h, &(Call){ method, text, timeout });
-                explicit_bzero(text, strlen(text));
-                return 0;
-        }
         r = call_text(h, &(Call){ method, text, timeout }, &message, reterr);
         explicit_bzero(text, strlen(text)); /* a package has keys in it */
         if (r < 0)

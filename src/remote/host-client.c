@@ -17,41 +17,46 @@
 /* What a script or a job in systemd may take is the host's to watch; the call itself waits this much longer. */
 #define PROCESS_GRACE (75 * USEC_PER_SEC)
 
-/* Adds the job and the step, either of which may be NULL, to a method's arguments, which it takes. */
-static json_t *for_job(const char *job, const char *step, json_t *arguments) {
+/* Adds the members of `call` to a method's arguments, which it takes. */
+static json_t *for_call(const HostCall *call, json_t *arguments) {
         _cleanup_json_ json_t *all = arguments;
 
-        if (!all || json_object_update_new(all, json_pack("{ss* ss*}", "job", job, "step", step)) < 0)
+        if (host_call_add(all, call) < 0)
                 return NULL;
         return TAKE_PTR(all);
 }
 
-/* The same for a call that changes the host. */
-static json_t *for_change(const char *job, const char *step, json_t *arguments, uint64_t timeout) {
-        _cleanup_json_ json_t *all = for_job(job, step, arguments);
-
-        if (!all || json_object_set_new(all, "timeout", json_integer((json_int_t) timeout)) < 0)
-                return NULL;
-        return TAKE_PTR(all);
+/* The job and the step may each be NULL. */
+static json_t *for_job(const char *job, const char *step, json_t *arguments) {
+        return for_call(&(HostCall){ .job = job, .step = step }, arguments);
 }
 
-/* A list of strings in an answer. *ret is NULL where it is empty. */
-static int read_string_list(const HostClient *h, const char *method, const json_t *list, size_t max, char ***ret,
-                            char **reterr) {
-        _cleanup_strv_ char **v = NULL;
-        json_t *s;
-        size_t i;
+/* Calls a method, and reads its answer into the record `ret`, unless `type` is NULL. */
+static int ask(HostClient *h, const char *method, json_t *request, uint64_t timeout, const RecordType *type, void *ret,
+               char **reterr) {
+        _cleanup_json_ json_t *answer = NULL;
+        int r;
 
-        if (!json_is_array(list) || json_array_size(list) > max)
+        r = host_client_call(h, method, request, timeout, &answer, reterr);
+        if (r < 0 || !type)
+                return r;
+
+        r = record_read_owned(type, answer, ret, NULL);
+        if (r == -EBADMSG)
                 return host_client_bad_answer(h, method, reterr);
-        json_array_foreach (list, i, s) {
-                if (!json_is_string(s))
-                        return host_client_bad_answer(h, method, reterr);
-                if (strv_append(&v, json_string_value(s)) < 0)
-                        return -ENOMEM;
-        }
-        *ret = TAKE_PTR(v);
-        return 0;
+        return r;
+}
+
+/* Copies a list of an answer. *ret is NULL if the list is empty. */
+static int copy_list(const HostClient *h, const char *method, char *const *list, size_t max, char ***ret,
+                     char **reterr) {
+        size_t n = strv_length(list);
+
+        if (n > max)
+                return host_client_bad_answer(h, method, reterr);
+
+        *ret = n > 0 ? strv_copy(list) : NULL;
+        return n > 0 && !*ret ? -ENOMEM : 0;
 }
 
 /* ---- inspecting ---- */
@@ -70,20 +75,17 @@ int host_examine(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) {
 }
 
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
-        json_int_t uid, gid;
-        const char *user;
-        int r = host_client_call(h, HOST_METHOD(AdminUser), json_object(), timeout, &answer, reterr);
+        _cleanup_(admin_user_answer_done) AdminUserAnswer answer = {};
+        int r;
 
+        r = ask(h, HOST_METHOD(AdminUser), json_object(), timeout, admin_user_answer_type(), &answer, reterr);
         if (r < 0)
                 return r;
-        user = json_get_string(answer, "user");
-        uid = json_get_integer(answer, "uid", -1);
-        gid = json_get_integer(answer, "gid", -1);
-        if (!user || *user == '\0' || strlen(user) > USER_SIZE_MAX || uid < 0 || uid > UINT32_MAX || gid < 0 ||
-            gid > UINT32_MAX)
+
+        if (*answer.user == '\0' || strlen(answer.user) > USER_SIZE_MAX)
                 return host_client_bad_answer(h, "AdminUser", reterr);
-        *ret = (HostAdmin){ .name = strdup(user), .uid = (uint32_t) uid, .gid = (uint32_t) gid };
+
+        *ret = (HostAdmin){ .name = strdup(answer.user), .uid = answer.uid, .gid = answer.gid };
         return ret->name ? 0 : -ENOMEM;
 }
 
@@ -93,49 +95,58 @@ int host_survey(HostClient *h, const char *job, const SurveyRequest *request, js
 }
 
 int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(Compare), for_job(job, step, json_object()), timeout, &answer, reterr);
+        _cleanup_(compare_answer_done) CompareAnswer answer = {};
+        int r;
 
-        return r < 0 ? r
-                     : read_string_list(h, "Compare", json_object_get(answer, "differences"), DIFFERENCES_MAX, ret,
-                                        reterr);
+        r = ask(h, HOST_METHOD(Compare), for_job(job, step, json_object()), timeout, compare_answer_type(), &answer,
+                reterr);
+        if (r < 0)
+                return r;
+
+        return copy_list(h, "Compare", answer.differences, DIFFERENCES_MAX, ret, reterr);
 }
 
 int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(Changes), for_job(job, step, json_object()), timeout, &answer, reterr);
+        _cleanup_(changes_answer_done) ChangesAnswer answer = {};
+        int r;
 
+        r = ask(h, HOST_METHOD(Changes), for_job(job, step, json_object()), timeout, changes_answer_type(), &answer,
+                reterr);
         if (r < 0)
                 return r;
-        *ret = json_incref(json_object_get(answer, "changes"));
-        return *ret ? 0 : host_client_bad_answer(h, "Changes", reterr);
+
+        *ret = json_incref((json_t *) answer.changes);
+        return 0;
 }
 
 int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
+        _cleanup_(settings_answer_done) SettingsAnswer answer = {};
         int r;
 
-        r = host_client_call(h, HOST_METHOD(Settings), for_job(job, NULL, json_object()), timeout, &answer, reterr);
+        r = ask(h, HOST_METHOD(Settings), for_job(job, NULL, json_object()), timeout, settings_answer_type(), &answer,
+                reterr);
         if (r < 0)
                 return r;
-        if (!json_is_object(json_object_get(answer, "values")) || !json_is_object(json_object_get(answer, "files")))
+
+        if (!json_is_object(answer.values) || !json_is_object(answer.files))
                 return host_client_bad_answer(h, "Settings", reterr);
-        *ret = TAKE_PTR(answer);
-        return 0;
+
+        *ret = settings_answer_write(&answer);
+        return *ret ? 0 : -ENOMEM;
 }
 
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
                        char ***ret, char **reterr) {
         const ScriptOutputRequest request = { .script = script };
-        _cleanup_json_ json_t *answer = NULL;
+        _cleanup_(script_output_answer_done) ScriptOutputAnswer answer = {};
         int r;
 
-        r = host_client_call(h, HOST_METHOD(ScriptOutput), for_job(job, step, script_output_request_write(&request)),
-                             timeout, &answer, reterr);
+        r = ask(h, HOST_METHOD(ScriptOutput), for_job(job, step, script_output_request_write(&request)), timeout,
+                script_output_answer_type(), &answer, reterr);
         if (r < 0)
                 return r;
 
-        return read_string_list(h, "ScriptOutput", json_object_get(answer, "lines"), OUTPUT_LINES_MAX, ret, reterr);
+        return copy_list(h, "ScriptOutput", answer.lines, OUTPUT_LINES_MAX, ret, reterr);
 }
 
 /* ---- what a host keeps of a job ---- */
@@ -152,19 +163,17 @@ int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t ti
                                 NULL, reterr);
 }
 
-int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(Recall), for_job(job, NULL, json_object()), timeout, ret, reterr);
+int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, char **reterr) {
+        return ask(h, HOST_METHOD(Recall), for_job(job, NULL, json_object()), timeout, recall_answer_type(), ret,
+                   reterr);
 }
 
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
-                   json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *lost = json_from_strv(from);
-        const TakeLockRequest request = { .from = lost, .coordinator = coordinator };
+                   TakeLockAnswer *ret, char **reterr) {
+        const TakeLockRequest request = { .from = from, .coordinator = coordinator };
 
-        if (!lost)
-                return -ENOMEM;
-        return host_client_call(h, HOST_METHOD(TakeLock), for_job(job, NULL, take_lock_request_write(&request)),
-                                timeout, ret, reterr);
+        return ask(h, HOST_METHOD(TakeLock), for_job(job, NULL, take_lock_request_write(&request)), timeout,
+                   take_lock_answer_type(), ret, reterr);
 }
 
 static int deliver(HostClient *h, const char *job, const DeliverRequest *request, uint64_t timeout, char **reterr) {
@@ -190,57 +199,53 @@ int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const v
         return deliver(h, job, &(DeliverRequest){ .backup = text, .offset = (int64_t) offset }, timeout, reterr);
 }
 
-int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(CheckRestore), json_object(), timeout, ret, reterr);
+int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, char **reterr) {
+        return ask(h, HOST_METHOD(CheckRestore), json_object(), timeout, check_restore_answer_type(), ret, reterr);
 }
 
 /* ---- changing ---- */
 
 int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t timeout,
                   char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
-        const char *digest;
-        int r = host_client_call(h, HOST_METHOD(Snapshot), for_job(job, step, json_object()), timeout, &answer, reterr);
+        _cleanup_(snapshot_answer_done) SnapshotAnswer answer = {};
+        int r;
 
+        r = ask(h, HOST_METHOD(Snapshot), for_job(job, step, json_object()), timeout, snapshot_answer_type(), &answer,
+                reterr);
         if (r < 0)
                 return r;
-        digest = json_get_string(answer, "digest");
-        if (!digest || strlen(digest) != DIGEST_HEX_SIZE - 1 ||
-            strspn(digest, "0123456789abcdef") != DIGEST_HEX_SIZE - 1)
+
+        if (strlen(answer.digest) != DIGEST_HEX_SIZE - 1 ||
+            strspn(answer.digest, "0123456789abcdef") != DIGEST_HEX_SIZE - 1)
                 return host_client_bad_answer(h, "Snapshot", reterr);
-        memcpy(ret_digest, digest, DIGEST_HEX_SIZE);
+
+        memcpy(ret_digest, answer.digest, DIGEST_HEX_SIZE);
         return 0;
 }
 
 static int change(HostClient *h, const char *method, const char *job, const char *step, json_t *arguments,
-                  uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, method, for_change(job, step, arguments, timeout), timeout + PROCESS_GRACE, ret,
-                                reterr);
-}
+                  uint64_t timeout, const RecordType *type, void *ret, char **reterr) {
+        const HostCall call = { .job = job, .step = step, .timeout = timeout };
 
-void host_standby(HostClient *h, const char *job, const char *step, const char *method, uint64_t timeout) {
-        json_t *arguments = standby_request_write(&(StandbyRequest){ .method = method });
-
-        host_client_set_ahead(h, true);
-        (void) change(h, HOST_METHOD(Standby), job, step, arguments, timeout, NULL, NULL);
-        host_client_set_ahead(h, false);
+        return ask(h, method, for_call(&call, arguments), timeout + PROCESS_GRACE, type, ret, reterr);
 }
 
 #define DEFINE(method, function)                                                                                       \
         int host_##function(HostClient *h, const char *job, const char *step, const method##Request *request,          \
                             uint64_t timeout, char **reterr) {                                                         \
                 return change(h, HOST_METHOD(method), job, step, function##_request_write(request), timeout, NULL,     \
-                              reterr);                                                                                 \
+                              NULL, reterr);                                                                           \
         }
 HOST_CHANGE_REQUESTS(DEFINE)
 
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
-                      json_t **ret, char **reterr) {
-        return change(h, HOST_METHOD(Renew), job, step, renew_request_write(request), timeout, ret, reterr);
+                      RenewAnswer *ret, char **reterr) {
+        return change(h, HOST_METHOD(Renew), job, step, renew_request_write(request), timeout, renew_answer_type(), ret,
+                      reterr);
 }
 
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, char **reterr) {
-        return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, reterr);
+        return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, NULL, reterr);
 }
 
 int host_unit_verb(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
@@ -249,12 +254,12 @@ int host_unit_verb(HostClient *h, const char *job, const char *step, const char 
 }
 
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) {
-        _cleanup_json_ json_t *answer = NULL;
+        _cleanup_(changed_answer_done) ChangedAnswer answer = {};
         int r;
 
-        r = change(h, HOST_METHOD(Undo), job, "undo", json_object(), timeout, &answer, reterr);
+        r = change(h, HOST_METHOD(Undo), job, "undo", json_object(), timeout, changed_answer_type(), &answer, reterr);
         if (r < 0)
                 return r;
 
-        return json_is_true(json_object_get(answer, "changed"));
+        return answer.changed;
 }

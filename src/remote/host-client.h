@@ -51,13 +51,10 @@ void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on no
  * there again; in the thread of the call. */
 typedef void (*HostUnreachableHandler)(void *userdata, const char *address, uint64_t until);
 void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata);
-/* While this is set, calls without an answer are only sent, and succeed at once. The host begins the work, and the same
- * call later waits for it or gets its result. */
-void host_client_set_ahead(HostClient *h, bool ahead);
 /* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 
-/* Each call is the method of that name. host-requests.h has the arguments. */
+/* Each call is the method of that name. host-requests.h has the arguments, and host-answers.h the answers. */
 
 /* Describe(), Examine() → the host's facts. The second also has what only a doctor asks for, and leaves it to the
  * caller to read the answer. */
@@ -78,18 +75,12 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
 int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout, char **reterr) _must_check_;
 int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) _must_check_;
 
-/* Recall(job) → what this host knows of a job:
- * { "known": bool (it has the plan), "job": bool (it is the job's own host),
- *   "lock": null | { "job", "coordinator" } (this job's or another's),
- *   "outcome": "succeeded"|"rolled-back"|null (once it has ended here), "by": s|null (who ended it) } */
-int host_recall(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
+/* Recall(job): what this host knows of a job. */
+int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, char **reterr) _must_check_;
 
-/* TakeLock(job, from, coordinator) → known, locked, outcome, revert: what any of the lost hosts `from` has locked, or
- * nobody, is from now on locked by `coordinator`, and no other's calls are heeded. A host is not locked if it does not
- * know the job (known: false), or if the job has ended there; that is `outcome`. `revert` is the plan's, and so is a
- * further member, `decided`. */
+/* TakeLock(job, from, coordinator): what any of the lost hosts `from` has locked, or nobody, is from now on locked by `coordinator`, and no other host's calls are heeded. */
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
-                   json_t **ret, char **reterr) _must_check_;
+                   TakeLockAnswer *ret, char **reterr) _must_check_;
 
 /* Snapshot(job, step) → digest: of /etc/etcd/dh, /etc/sysconfig/deephaven/etcd, the dh-etcd unit's files under
  * /etc/systemd/system (dh-etcd.service, dh-etcd.service.d, its wants/ link), with a note of the unit's state (active,
@@ -133,12 +124,8 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
 int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const void *data, size_t size,
                         uint64_t timeout, char **reterr) _must_check_;
 
-/* CheckRestore() → program, bumps: the etcdutl or etcdctl that restores, and whether it can raise the revision. */
-int host_check_restore(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
-
-/* Standby(job, step, method, timeout) announces one of the calls below. It is only sent: nothing depends on it, and a
- * host with an earlier version does not know it. */
-void host_standby(HostClient *h, const char *job, const char *step, const char *method, uint64_t timeout);
+/* CheckRestore(): which program would restore a backup on this host. */
+int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, char **reterr) _must_check_;
 
 /* host_generate(), host_unpack(), host_configure(), …: the calls that change a host. The vendor's scripts run in
  * sandboxed units, dhetcd-exec-JOB-STEP-SCRIPT.service, each for no longer than `timeout`. */
@@ -150,7 +137,7 @@ HOST_CHANGE_REQUESTS(DECLARE)
 
 /* host_renew() with its answer, which the caller frees. */
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
-                      json_t **ret, char **reterr) _must_check_;
+                      RenewAnswer *ret, char **reterr) _must_check_;
 
 /* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all their files to etcd. */
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,

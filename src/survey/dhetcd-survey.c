@@ -226,7 +226,7 @@ static int survey(const SurveyRequest *request, json_t *answer) {
 static int answer_request(FILE *in, FILE *out) {
         _cleanup_json_ json_t *json = json_loadf(in, JSON_REJECT_DUPLICATES, NULL), *answer = NULL;
         _cleanup_free_ char *why = NULL;
-        SurveyRequest request;
+        _cleanup_(survey_request_done) SurveyRequest request = {};
         int r;
 
         if (!json_is_object(json)) {

@@ -7,6 +7,7 @@ systemd_sources = files(
   'host-state.c',
   'journal.c',
   'polkit.c',
+  'unit-dependents.c',
   'unit-failure.c',
   'unit-io.c',
   'unit-properties.c',

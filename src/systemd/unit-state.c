@@ -19,6 +19,7 @@ void unit_state_done(UnitState *s) {
         free(s->user);
         free(s->status_text);
         strv_free(s->environment);
+        strv_free(s->stops);
         *s = (UnitState){};
 }
 
@@ -69,6 +70,40 @@ static int read_program(sd_bus_message *m, UnitState *s) {
         return sd_bus_message_exit_container(m);
 }
 
+static bool propagates_stop(const char *property) {
+        return streq(property, "RequiredBy") || streq(property, "RequisiteOf") || streq(property, "BoundBy") ||
+               streq(property, "ConsistsOf") || streq(property, "PropagatesStopTo");
+}
+
+static int append_strings(sd_bus_message *m, char ***list) {
+        _cleanup_strv_ char **strings = NULL;
+        int r;
+
+        r = sd_bus_message_enter_container(m, 'v', "as");
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_read_strv(m, &strings);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (s, strings)
+                if (strv_append(list, *s) < 0)
+                        return -ENOMEM;
+        return sd_bus_message_exit_container(m);
+}
+
+static int read_bool(sd_bus_message *m, bool *ret) {
+        int value, r;
+
+        r = sd_bus_message_read(m, "v", "b", &value);
+        if (r < 0)
+                return r;
+
+        *ret = value;
+        return 0;
+}
+
 static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
         const struct {
                 const char *name;
@@ -105,11 +140,13 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 return read_program(m, s);
         if (streq(name, "Job"))
                 return sd_bus_message_read(m, "v", "(uo)", &s->job, &text);
-        if (streq(name, "Environment")) {
-                r = sd_bus_message_enter_container(m, 'v', "as");
-                if (r >= 0)
-                        r = sd_bus_message_read_strv(m, &s->environment);
-        } else if (streq(name, "InvocationID")) {
+        if (streq(name, "NeedDaemonReload"))
+                return read_bool(m, &s->stale);
+        if (propagates_stop(name))
+                return append_strings(m, &s->stops);
+        if (streq(name, "Environment"))
+                return append_strings(m, &s->environment);
+        if (streq(name, "InvocationID")) {
                 r = sd_bus_message_enter_container(m, 'v', "ay");
                 if (r >= 0)
                         r = sd_bus_message_read_array(m, 'y', &bytes, &size);

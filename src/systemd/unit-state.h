@@ -26,6 +26,8 @@ typedef struct UnitState {
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
         char *user;         /* of a service: its User=, which is "" for root */
         char *program;      /* of its first ExecStart=; NULL: it has none */
+        char **stops;       /* the units to which systemd passes on a stop of this one */
+        bool stale;         /* its files have changed since systemd read them */
 } UnitState;
 
 void unit_state_done(UnitState *s);

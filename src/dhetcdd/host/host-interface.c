@@ -7,6 +7,11 @@
 
 #define OPERATIONS_MAX 128U
 
+/* A worker of dhetcd 1.1 announces its calls with Standby. Nothing depends on the announcement. */
+int host_do_standby(HostOperation *op) {
+        return 0;
+}
+
 #define BY_US(name, function, flags) { #name, host_do_##function, flags },
 #define BY_PROCESS(name, function, flags) { #name, NULL, flags },
 static const HostMethod methods[] = { HOST_RECORD_METHODS(BY_US) HOST_PROCESS_METHODS(BY_PROCESS) };
@@ -85,7 +90,7 @@ static int check_lock(HostOperation *op) {
 
         if ((op->method->flags & METHOD_UNDOES) && (r == -ENOLCK || (r == -EBUSY && !host_lock_was_taken(op)))) {
                 op->error_name = NULL; /* the job has ended here, or never begun */
-                op->answer = json_pack("{sb}", "changed", 0);
+                op->answer = changed_answer_write(&(ChangedAnswer){});
                 return op->answer ? 1 : -ENOMEM;
         }
         return r < 0 ? r : 0;
@@ -169,7 +174,7 @@ HostService *host_free(HostService *h) {
                 return NULL;
         sd_bus_slot_unref(h->vtable);
         polkit_free(h->polkit);
-        json_decref(h->admin);
+        admin_user_answer_done(&h->admin);
         while (h->operations) {
                 HostOperation *op = h->operations;
 

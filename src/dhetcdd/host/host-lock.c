@@ -84,12 +84,12 @@ static int taken_over(HostOperation *op, const char *coordinator, const char *ou
                     coordinator, op->job);
 }
 
-/* Nobody goes on with a job that another host has ended: neither this one nor those of `lost`, an array. */
-static int check_outcome(HostOperation *op, const json_t *lost) {
+/* Nobody goes on with a job that another host has ended: neither this one nor those of `lost`. */
+static int check_outcome(HostOperation *op, char *const *lost) {
         _cleanup_json_ json_t *ended = host_outcome_read(op->job);
         const char *by = json_get_string(ended, "by");
 
-        if (!ended || (by && (streq(by, op->by) || json_has_string(lost, by))))
+        if (!ended || (by && (streq(by, op->by) || strv_contains(lost, by))))
                 return 0;
         return taken_over(op, by ?: "another host", json_get_string(ended, "outcome") ?: "see that host");
 }
@@ -202,27 +202,27 @@ static int write_outcome(HostOperation *op, const char *how) {
 }
 
 /* For whoever takes the job over next, should the new host be lost, too. */
-static int note_lost(HostOperation *op, json_t *plan, const json_t *lost) {
+static int note_lost(HostOperation *op, json_t *plan, char *const *lost) {
         _cleanup_free_ char *path = host_plan_path(op->job);
         json_t *host;
         size_t i;
 
         json_array_foreach (json_object_get(json_object_get(plan, "plan"), "hosts"), i, host)
-                if (json_has_string(lost, json_get_string(host, "address")) &&
+                if (strv_contains(lost, json_get_string(host, "address")) &&
                     json_object_set_new(host, "lost", json_true()) < 0)
                         return -ENOMEM;
         return write_json(op, path, plan);
 }
 
 int host_do_take_lock(HostOperation *op) {
-        const json_t *lost = op->request.take_lock.from;
+        char *const *lost = op->request.take_lock.from;
         const char *coordinator = op->request.take_lock.coordinator, *outcome;
         _cleanup_json_ json_t *plan = NULL, *ended = NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
         bool ours;
         int r;
 
-        if (!op->job || !coordinator || address_check(coordinator) < 0 || json_array_size(lost) == 0)
+        if (!op->job || !coordinator || address_check(coordinator) < 0 || strv_length(lost) == 0)
                 return host_operation_refuse(op,
                                              "TakeLock needs a job, the lost hosts, and the address of the new host");
         plan = host_plan_read(op->job);
@@ -248,7 +248,7 @@ int host_do_take_lock(HostOperation *op) {
         if (ours && streq(lock.coordinator, coordinator))
                 return 0;
         if (ours)
-                r = json_has_string(lost, lock.coordinator) ? 0 : taken_over(op, lock.coordinator, NULL);
+                r = strv_contains(lost, lock.coordinator) ? 0 : taken_over(op, lock.coordinator, NULL);
         else
                 r = check_outcome(op, lost);
         if (r >= 0)

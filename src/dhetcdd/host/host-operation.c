@@ -28,13 +28,11 @@ static bool step_is_valid(const char *s) {
 
 /* How long to wait, and who asks, is no part of the request. */
 static int make_digest(HostOperation *op) {
-        _cleanup_json_ json_t *rest = json_copy(op->json);
+        _cleanup_json_ json_t *rest = host_request_identity(op->json);
         _cleanup_free_ char *text = NULL;
 
         if (!rest)
                 return -ENOMEM;
-        (void) json_object_del(rest, "timeout");
-        (void) json_object_del(rest, "by");
         text = json_to_text(rest, JSON_COMPACT | JSON_SORT_KEYS);
         return text ? digest_bytes(text, strlen(text), op->digest) : -ENOMEM;
 }
@@ -59,27 +57,24 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
         op->json = strlen(text) <= size_max ? parse_request_json(text) : NULL;
         if (!json_is_object(op->json))
                 return fail(reterr, -EINVAL, "%s takes a JSON object", op->method->name);
-        op->job = json_get_string(op->json, "job");
-        op->step = json_get_string(op->json, "step");
-        op->by = json_get_string(op->json, "by");
+
+        host_call_drop_private(op->json);
+        r = host_request_read(op->method->name, op->json, &op->request, reterr);
+        if (r < 0)
+                return r;
+
+        op->job = op->request.call.job;
+        op->step = op->request.call.step;
+        op->by = op->request.call.by;
         if (op->job ? !job_id_is_valid(op->job) : needs_job)
                 return fail(reterr, -EINVAL, "'%s' is not a valid job ID", SHORT(op->job ?: ""));
         if (op->step ? !step_is_valid(op->step) : (op->method->flags & METHOD_CHANGES) != 0)
                 return fail(reterr, -EINVAL, "'%s' is not a valid step name", SHORT(op->step ?: ""));
 
-        if (json_get_integer(op->json, "timeout", 0) < 0 ||
-            json_get_integer(op->json, "timeout", 0) > (json_int_t) TIMEOUT_MAX)
+        if (op->request.call.timeout > TIMEOUT_MAX)
                 return fail(reterr, -EINVAL, "the timeout of a call must be at most six hours");
-        /* These are ours to say. */
-        (void) json_object_del(op->json, "admin");
-        (void) json_object_del(op->json, "again");
-        (void) json_object_del(op->json, "host");
         if (op->by && address_check(op->by) < 0)
                 return fail(reterr, -EINVAL, "'%s' is not a valid host address", SHORT(op->by));
-
-        r = host_request_read(op->method->name, op->json, &op->request, reterr);
-        if (r < 0)
-                return r;
 
         /* Only a method that runs as a process can still be running when the same call comes again. */
         return op->method->run ? 0 : make_digest(op);
@@ -87,8 +82,8 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
 
 /* The newest answer to AdminUser, which a preflight asks for: finding out takes too long to repeat for each step. */
 static int attach_admin_user(HostOperation *op) {
-        if ((op->method->flags & METHOD_ADMIN) && !(op->method->flags & METHOD_TELLS_ADMIN) && op->host->admin)
-                return json_object_set(op->json, "admin", op->host->admin) < 0 ? -ENOMEM : 0;
+        if ((op->method->flags & METHOD_ADMIN) && !(op->method->flags & METHOD_TELLS_ADMIN) && op->host->admin.user)
+                return host_call_add(op->json, &(HostCall){ .admin = &op->host->admin });
         return 0;
 }
 
@@ -110,6 +105,7 @@ HostOperation *host_operation_free(HostOperation *op) {
         for (size_t i = 0; i < op->n_callers; i++)
                 sd_bus_message_unref(op->callers[i]);
         host_process_done(&op->process);
+        host_request_done(&op->request);
         json_decref(op->json);
         json_decref(op->answer);
         free(op->why);
@@ -181,8 +177,9 @@ void host_operation_end(HostOperation *op, int r) {
                                      error_text(op->why, r));
         HOST_FAILPOINT(op, "after-done");
         if (op->method->flags & METHOD_TELLS_ADMIN) {
-                json_decref(op->host->admin);
-                op->host->admin = r >= 0 ? json_incref(op->answer) : NULL;
+                admin_user_answer_done(&op->host->admin);
+                if (r >= 0)
+                        r = admin_user_answer_read(op->answer, &op->host->admin, &op->why);
         }
         answer_all(op, r);
         host_operation_free(op);

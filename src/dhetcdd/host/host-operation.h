@@ -40,7 +40,7 @@ struct HostService {
         Polkit *polkit;
         sd_bus_slot *vtable;
         HostOperation *operations;
-        json_t *admin; /* what AdminUser answered last; or NULL; owned */
+        AdminUserAnswer admin; /* the last answer to AdminUser; empty if there is none */
 };
 
 typedef struct HostProcess {
@@ -96,7 +96,7 @@ void host_operation_event(HostOperation *op, EventKind kind, int priority, const
 
 char *host_job_dir(const char *job); /* host/JOB */
 
-/* Each of HOST_RECORD_METHODS: host-lock.c, host-deliver.c. */
+/* Each of HOST_RECORD_METHODS: host-lock.c, host-deliver.c, host-interface.c. */
 #define DECLARE(name, function, flags) int host_do_##function(HostOperation *op) _must_check_;
 HOST_RECORD_METHODS(DECLARE)
 #undef DECLARE

@@ -41,15 +41,12 @@ static int on_process_timeout(sd_event_source *s, uint64_t usec, void *userdata)
         return 0;
 }
 
-static bool starts_call_unit(const HostOperation *op) {
-        return (op->method->flags & METHOD_CHANGES) || op->request.standby.method;
-}
-
 /* What is being done for the job, and has not started its unit yet, must not begin any more: Undo's own process finds
  * only units. */
 static void cancel_others(const HostOperation *undo) {
         for (HostOperation *i = undo->host->operations; i; i = i->next)
-                if (i != undo && starts_call_unit(i) && i->process.pid > 0 && streq(i->job, undo->job)) {
+                if (i != undo && (i->method->flags & METHOD_CHANGES) && i->process.pid > 0 &&
+                    streq(i->job, undo->job)) {
                         i->process.canceled = true;
                         (void) kill(i->process.pid, SIGKILL);
                 }
@@ -71,7 +68,7 @@ static int check_undo(HostOperation *op) {
 static int spawn_host_process(HostOperation *op) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         char *const argv[] = { (char *) program, (char *) op->method->name, NULL };
-        uint64_t timeout = method_timeout(op->json) + GRACE;
+        uint64_t timeout = host_call_timeout(&op->request.call) + GRACE;
         _cleanup_close_ int input = memfd_create("request", MFD_CLOEXEC);
         HostProcess *p = &op->process;
         int r;
@@ -96,7 +93,7 @@ int host_process_start(HostOperation *op) {
 
         if (undoes)
                 r = host_room_free(op->job);
-        else if (starts_call_unit(op))
+        else if (op->method->flags & METHOD_CHANGES)
                 r = check_undo(op);
         if (r < 0)
                 return r;

@@ -89,25 +89,21 @@ static int note_rejoined(Work *w, const Host *h, char **reterr) {
         return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
 }
 
-/* The option "alone" of ManageUnit: etcd's IDs in hexadecimal, if EarlyElection= is on, and this is the only member
- * and can be told to elect itself. NULL otherwise, and where that cannot be found out: the restart is then merely
- * slower. Caller frees. */
-static json_t *ids_if_alone(Work *w, const Host *h, const Voters *voters) {
+/* Returns whether EarlyElection= is on, and this is the only member and can be told to elect itself. Where that cannot be found out, the restart is merely slower. */
+static bool can_elect_itself(Work *w, const Host *h, const Voters *voters) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 
         if (!w->config->early_election || voters->members > 1)
-                return NULL;
-        if (etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL) < 0 ||
-            strverscmp(status.version, EARLY_ELECTION_SINCE) < 0)
-                return NULL;
-        return json_pack("{so so}", "cluster", json_sprintf("%" PRIx64, voters->cluster_id), "member",
-                         json_sprintf("%" PRIx64, h->member_id));
+                return false;
+        return etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL) >= 0 &&
+               strverscmp(status.version, EARLY_ELECTION_SINCE) >= 0;
 }
 
 /* Restarts one member, by RestartUnit where `stop_and_start` is NULL, and proves that it has rejoined the cluster. */
 static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_start, char **reterr) {
         Voters voters = { .restarting = h };
-        _cleanup_json_ json_t *alone = NULL;
+        ManageUnitRequest request = { .verb = "restart" };
+        char cluster[17], member[17];
         uint64_t begun;
         int r;
 
@@ -124,16 +120,19 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
                                  h->address, voters.listed / 2 + 1, voters.listed);
 
         begun = now_boot();
-        if (!stop_and_start)
-                alone = ids_if_alone(w, h, &voters);
+        if (!stop_and_start && can_elect_itself(w, h, &voters)) {
+                (void) snprintf(cluster, sizeof(cluster), "%" PRIx64, voters.cluster_id);
+                (void) snprintf(member, sizeof(member), "%" PRIx64, h->member_id);
+                request.alone.cluster = cluster;
+                request.alone.member = member;
+        }
         work_progress_of(w, h, &(Progress){ .phase = "restarting", .unit = DH_ETCD_UNIT }, "restarting %s on %s",
                          DH_ETCD_UNIT, h->address);
         etcd_client_disconnect(w->etcd); /* else it takes a second longer to stop */
         if (stop_and_start)
                 r = stop_and_start(w, h, reterr);
         else
-                r = host_manage_unit(h->client, w->job, step, &(ManageUnitRequest){ .verb = "restart", .alone = alone },
-                                     w->config->step_timeout_usec, reterr);
+                r = host_manage_unit(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
         if (r < 0)
                 return r;
         r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);

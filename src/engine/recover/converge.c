@@ -16,13 +16,13 @@
 
 /* Returns 1 if the job has locked the host, else 0. */
 static int is_locked_by(Work *w, Host *h, const char *job, char **reterr) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
         int r;
 
         r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, reterr);
         if (r < 0)
                 return r;
-        return job && streq(json_get_string(json_object_get(records, "lock"), "job"), job);
+        return job && streq(records.lock.job, job);
 }
 
 int host_converge_forward(Work *w, Host *h, char **reterr) {
@@ -121,33 +121,10 @@ static int stop_removed(Work *w, Host *h, char **reterr) {
         return redirect_clients(w, h, reterr);
 }
 
-/* Returns the job whose lock a rescue or restore takes from a host that it has left out: any that had locked it before.
- * A later one may be adding the host again. */
-static int find_old_lock(Work *w, Host *h, char **ret, char **reterr) {
-        _cleanup_json_ json_t *records = NULL, *origin = origin_read();
-        const char *job = w->request->rescue.job;
-        const json_t *lock;
-        int r;
-
-        r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, reterr);
-        if (r < 0)
-                return r;
-
-        lock = json_object_get(records, "lock");
-        if (w->request->kind->leaves_out && json_get_string(lock, "job") &&
-            !streq(json_get_string(lock, "job"), w->job) &&
-            json_get_integer(lock, "since_usec", INT64_MAX) < json_get_integer(origin, "usec", 0))
-                job = json_get_string(lock, "job");
-
-        *ret = job ? strdup(job) : NULL;
-        return job && !*ret ? -ENOMEM : 0;
-}
-
 /* The host is checked once more when nobody else can add it. A stuck job that has ended with this one may hold its lock
  * still, also where there is nothing to stop. */
 static int converge_left(Work *w, Host *h, Converged *ret, char **reterr) {
         _cleanup_json_ json_t *plan = NULL;
-        _cleanup_free_ char *instead_of = NULL;
         int r, removed, locked;
 
         removed = is_removed(w, h, reterr);
@@ -161,13 +138,11 @@ static int converge_left(Work *w, Host *h, Converged *ret, char **reterr) {
         if (!removed && !locked)
                 return 0;
 
-        r = find_old_lock(w, h, &instead_of, reterr);
-        if (r < 0)
-                return r;
         r = work_portable_plan(w, &plan, reterr);
         if (r < 0)
                 return r;
-        r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = true, .instead_of = instead_of }, reterr);
+        r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = true, .instead_of = w->request->rescue.job },
+                         reterr);
         if (r < 0)
                 return r;
 

@@ -20,13 +20,13 @@ int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t me
         return 0;
 }
 
-json_t *left_out_addresses(const Work *w) {
-        json_t *list = json_array();
+char **left_out_addresses(const Work *w) {
+        _cleanup_strv_ char **list = calloc(1, sizeof(char *));
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (h->role == ROLE_LEFT)
-                        (void) json_array_append_new(list, json_string(h->address));
-        return list;
+                if (h->role == ROLE_LEFT && strv_append(&list, h->address) < 0)
+                        return NULL;
+        return TAKE_PTR(list);
 }
 
 int left_out_record(Work *w, char **reterr) {

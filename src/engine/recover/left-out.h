@@ -8,7 +8,7 @@
 
 /* Pointers to other hosts are not valid afterwards. `peer_url` may be NULL, and `member_id` 0. */
 int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) _must_check_;
-json_t *left_out_addresses(const Work *w); /* NULL on OOM */
+char **left_out_addresses(const Work *w); /* NULL on OOM */
 
 /* After the point of no return: adds them to the job's list of lost hosts. */
 int left_out_record(Work *w, char **reterr) _must_check_;

@@ -58,7 +58,7 @@ int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
 /* ---- a worker that goes on ---- */
 
 static bool answers(Work *w, Host *h) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
 
         return !host_is_unreachable(host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL));
 }

@@ -32,10 +32,8 @@ static int store_string(char **where, const char *text) {
 }
 
 /* Who has locked that host for this job, or NULL. */
-static const char *coordinator_of(const Work *w, const json_t *records) {
-        const json_t *lock = json_object_get(records, "lock");
-
-        return streq(json_get_string(lock, "job"), w->job) ? json_get_string(lock, "coordinator") : NULL;
+static const char *coordinator_of(const Work *w, const RecallAnswer *records) {
+        return streq(records->lock.job, w->job) ? records->lock.coordinator : NULL;
 }
 
 /* -EAGAIN where no host that knows the job answers. */
@@ -45,7 +43,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
         bool known = false;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                _cleanup_json_ json_t *records = NULL;
+                _cleanup_(recall_answer_done) RecallAnswer records = {};
                 _cleanup_free_ char *why = NULL;
                 const char *outcome, *by;
                 int r;
@@ -58,9 +56,9 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
                                 return -ENOMEM;
                         continue;
                 }
-                by = coordinator_of(w, records); /* who has it locked goes on with it, however it had ended */
-                outcome = by ? NULL : json_get_string(records, "outcome");
-                by = by ?: json_get_string(records, "by");
+                by = coordinator_of(w, &records); /* who has it locked goes on with it, however it had ended */
+                outcome = by ? NULL : records.outcome;
+                by = by ?: records.by;
                 if (by && !streq(by, own)) {
                         r = store_string(&t->by, by);
                         if (r >= 0 && outcome)
@@ -68,7 +66,7 @@ static int ask_others(Work *w, Takeover *t, char **reterr) {
                         if (r < 0)
                                 return r;
                 }
-                known = known || json_is_true(json_object_get(records, "known"));
+                known = known || records.known;
         }
         if (!t->by && silent && !known)
                 return fail(reterr, -EAGAIN,
@@ -84,12 +82,12 @@ int takeover_was_lost(Work *w) {
 }
 
 static bool is_of_later_job(Work *w, const Host *h) {
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
         const char *job;
 
         if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
                 return false;
-        job = json_get_string(json_object_get(records, "lock"), "job");
+        job = records.lock.job;
         return job && !streq(job, w->job);
 }
 

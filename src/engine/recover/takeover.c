@@ -20,11 +20,11 @@
 static int check_unreachable(Work *w, Host *former, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *why = NULL;
-        _cleanup_json_ json_t *records = NULL;
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
         int r;
 
         r = host_recall(former->client, w->job, CALL_TIMEOUT, &records, &why);
-        if (r >= 0 && json_is_true(json_object_get(records, "job")))
+        if (r >= 0 && records.job)
                 return fail(reterr, -EPERM, "%s answers and knows the job; on that host, run: dhetcd recover %s",
                             former->address, w->job);
         if (r < 0 && r != -EHOSTUNREACH && r != -ETIMEDOUT)
@@ -63,22 +63,22 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
                 if (host_is_lost(h) && strv_append(&lost, h->address) < 0)
                         return -ENOMEM;
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                _cleanup_json_ json_t *answer = NULL;
+                _cleanup_(take_lock_answer_done) TakeLockAnswer answer = {};
                 int r = host_take_lock(h->client, w->job, lost, own, CALL_TIMEOUT, &answer, reterr);
 
                 if (r == -ESTALE && !any)
                         return fail_prefix(reterr, -EPERM, "another host has already taken it over");
                 if (r < 0)
                         return r;
-                host_set_lost(h, !json_is_true(json_object_get(answer, "known")));
+                host_set_lost(h, !answer.known);
                 if (host_is_lost(h))
                         work_progress(w, "%s has no record of this job, so nothing was changed there", h->address);
-                h->hold = json_is_true(json_object_get(answer, "locked")) ? HOLD_LOCKED : HOLD_NONE;
-                ret->back = ret->back || streq(json_get_string(answer, "outcome"), "rolled-back");
-                ret->succeeded = ret->succeeded || streq(json_get_string(answer, "outcome"), "succeeded");
-                released = released || (h->hold == HOLD_NONE && streq(json_get_string(answer, "outcome"), "succeeded"));
-                w->roster.decided = w->roster.decided || json_is_true(json_object_get(answer, "decided"));
-                ret->reverted = ret->reverted || json_is_true(json_object_get(answer, "revert"));
+                h->hold = answer.locked ? HOLD_LOCKED : HOLD_NONE;
+                ret->back = ret->back || streq(answer.outcome, "rolled-back");
+                ret->succeeded = ret->succeeded || streq(answer.outcome, "succeeded");
+                released = released || (h->hold == HOLD_NONE && streq(answer.outcome, "succeeded"));
+                w->roster.decided = w->roster.decided || answer.decided;
+                ret->reverted = ret->reverted || answer.revert;
                 if (!any)
                         FAILPOINT("takeover", "fence", "first");
                 any = true;

@@ -12,13 +12,13 @@
 #include "steps.h"
 
 /* Also of one that is lost: it is a member. */
-static json_t *addresses_of_nodes(Work *w) {
-        json_t *list = json_array();
+static char **addresses_of_nodes(Work *w) {
+        _cleanup_strv_ char **list = calloc(1, sizeof(char *));
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (h->number > 0 && !host_leaves(h))
-                        (void) json_array_append_new(list, json_string(h->address));
-        return list;
+                if (h->number > 0 && !host_leaves(h) && strv_append(&list, h->address) < 0)
+                        return NULL;
+        return TAKE_PTR(list);
 }
 
 /* On the host of a member that leaves, an endpoint on the loopback interface is that member. */
@@ -33,12 +33,13 @@ static void add_loopback_names(json_t *membership) {
 /* A request, with the JSON that it borrows. */
 typedef struct Finish {
         ConfigureRequest request;
-        json_t *membership, *clients, *values;
+        json_t *membership, *values;
+        char **clients;
 } Finish;
 
 static void finish_done(Finish *f) {
         json_decref(f->membership);
-        json_decref(f->clients);
+        strv_free(f->clients);
         json_decref(f->values);
 }
 

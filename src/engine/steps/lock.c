@@ -14,7 +14,7 @@
 
 static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **reterr) {
         for (;;) {
-                _cleanup_json_ json_t *records = NULL;
+                _cleanup_(recall_answer_done) RecallAnswer records = {};
                 _cleanup_free_ char *why = NULL;
                 int r;
 
@@ -23,8 +23,7 @@ static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **r
                 if (r >= 0)
                         return 0;
                 if (r == -EBUSY && host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) >= 0 &&
-                    preflight_check_lock(h->address, json_get_string(json_object_get(records, "lock"), "job"),
-                                         json_get_string(json_object_get(records, "lock"), "coordinator"), reterr) < 0)
+                    preflight_check_lock(h->address, records.lock.job, records.lock.coordinator, reterr) < 0)
                         return -EBUSY;
                 if (r != -EBUSY || !w->request->wait || now_boot() >= deadline)
                         return fail(reterr, r, "%s", error_text(why, r));

@@ -69,9 +69,9 @@ static int set_password(const Stage *s, const char *folder, const json_t *login,
 }
 
 /* It is not documented which ID the file holds, nor how it is spelled. */
-static int set_cluster_id(const Stage *s, const char *folder, const json_t *change, char **reterr) {
-        uint64_t from = strtoull(json_get_string(change, "from") ?: "0", NULL, 16),
-                 to = strtoull(json_get_string(change, "to") ?: "0", NULL, 16);
+static int set_cluster_id(const Stage *s, const char *folder, const ConfigureRequest *request, char **reterr) {
+        uint64_t from = strtoull(request->etcd_cluster_id.from ?: "0", NULL, 16),
+                 to = strtoull(request->etcd_cluster_id.to ?: "0", NULL, 16);
         static const char *const spellings[] = { "%" PRIx64, "%" PRIu64, "%" PRId64 };
         _cleanup_(folder_file_done) FolderFile file = {};
 
@@ -137,13 +137,13 @@ static int set_packaged_passwords(const Stage *s, const json_t *passwords, char 
 }
 
 int restore_clients(const ConfigureRequest *request, const Stage *s, char **reterr) {
-        const json_t *passwords = request->passwords, *cluster_id = request->etcd_cluster_id;
+        const json_t *passwords = request->passwords;
         _cleanup_strv_ char **folders = NULL;
         _cleanup_free_ char *clients = NULL;
         _cleanup_close_ int fd = -EBADF;
         int r;
 
-        if ((!passwords && !cluster_id) || stage_path(s, DH_CLIENT_DIR, &clients, NULL) < 0)
+        if ((!passwords && !request->etcd_cluster_id.to) || stage_path(s, DH_CLIENT_DIR, &clients, NULL) < 0)
                 return 0;
 
         fd = open(clients, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -155,7 +155,7 @@ int restore_clients(const ConfigureRequest *request, const Stage *s, char **rete
                 r = set_password(s, *folder, json_object_get(passwords, *folder), reterr);
                 if (r < 0)
                         return r;
-                r = set_cluster_id(s, *folder, cluster_id, reterr);
+                r = set_cluster_id(s, *folder, request, reterr);
                 if (r < 0)
                         return r;
         }

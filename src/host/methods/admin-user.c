@@ -56,19 +56,17 @@ void admin_user_done(AdminUser *a) {
 }
 
 /* Returns 1 if the caller passed an earlier answer; 0 if not, or if there was no user etcd then. */
-static int read_known_admin(const json_t *known, AdminUser *ret) {
-        json_int_t uid = json_get_integer(known, "uid", -1), gid = json_get_integer(known, "gid", -1),
-                   etcd_uid = json_get_integer(known, "etcd_uid", -1);
-        const char *name = json_get_string(known, "user");
-
-        if (!name || !user_is_plausible(name) || uid < 0 || uid >= UINT32_MAX || gid < 0 || gid >= UINT32_MAX ||
-            etcd_uid < 0 || etcd_uid >= UINT32_MAX)
+static int read_known_admin(const AdminUserAnswer *known, AdminUser *ret) {
+        if (!known || known->etcd_uid < 0)
                 return 0;
-        *ret = (AdminUser){ .name = strdup(name),
-                            .uid = (uint32_t) uid,
-                            .gid = (uint32_t) gid,
-                            .has_etcd = true,
-                            .etcd_uid = (uint32_t) etcd_uid };
+
+        *ret = (AdminUser){
+                .name = strdup(known->user),
+                .uid = known->uid,
+                .gid = known->gid,
+                .has_etcd = true,
+                .etcd_uid = (uint32_t) known->etcd_uid,
+        };
         return ret->name ? 1 : -ENOMEM;
 }
 
@@ -233,7 +231,7 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, c
 
 /* ---- all of it ---- */
 
-int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **reterr) {
+int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, char **reterr) {
         _cleanup_free_ char *why = NULL;
         Reading first;
         int r;
@@ -265,8 +263,13 @@ int admin_user_need_etcd(const AdminUser *a, char **reterr) {
 }
 
 int admin_user_run(const Call *c, json_t **ret, char **reterr) {
-        *ret = json_pack("{ss sI sI sI}", "user", c->admin.name, "uid", (json_int_t) c->admin.uid, "gid",
-                         (json_int_t) c->admin.gid, "etcd_uid",
-                         c->admin.has_etcd ? (json_int_t) c->admin.etcd_uid : (json_int_t) -1);
+        const AdminUserAnswer answer = {
+                .user = c->admin.name,
+                .uid = c->admin.uid,
+                .gid = c->admin.gid,
+                .etcd_uid = c->admin.has_etcd ? (int64_t) c->admin.etcd_uid : -1,
+        };
+
+        *ret = admin_user_answer_write(&answer);
         return *ret ? 0 : -ENOMEM;
 }

@@ -7,6 +7,7 @@
 
 #include "basic/cleanup.h"
 #include "basic/json-util.h"
+#include "protocol/host-answers.h"
 
 /* DH_ADMIN_USER, as the vendor's dh_users sets it, and the user etcd. */
 typedef struct AdminUser {
@@ -18,7 +19,7 @@ typedef struct AdminUser {
 void admin_user_done(AdminUser *a);
 /* `known` is what this host has answered to AdminUser a moment ago; where it is NULL or incomplete, dh_users is
  * sourced. */
-int admin_user_read(sd_bus *bus, const json_t *known, AdminUser *ret, char **reterr) _must_check_;
+int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, char **reterr) _must_check_;
 
 /* Returns -ESRCH if there is no user etcd. */
 int admin_user_need_etcd(const AdminUser *a, char **reterr) _must_check_;

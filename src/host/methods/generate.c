@@ -21,13 +21,13 @@
 #define SERVERS_MAX 64U
 
 static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
-        const json_t *servers = c->request.generate.servers;
+        char *const *servers = c->request.generate.servers;
         const char *argv[SERVERS_MAX + 8] = { DH_CONFIG_GENERATOR, "--self-signed", "--servers" };
         size_t n = 3;
         int r;
 
-        for (size_t i = 0; i < json_array_size(servers) && i < SERVERS_MAX; i++)
-                argv[n++] = json_string_value(json_array_get(servers, i));
+        for (size_t i = 0; servers && servers[i] && i < SERVERS_MAX; i++)
+                argv[n++] = servers[i];
         argv[n++] = "--cluster-id";
         argv[n++] = c->request.generate.cluster_id;
         argv[n++] = "--root-user-dhadmin";

@@ -139,10 +139,10 @@ int manage_unit(const Call *c, const char *verb, uint64_t timeout, char **reterr
 }
 
 /* Starts "dhetcd-worker elect" without waiting for it. systemd stops it however the unit of this call ends. */
-static int start_election_unit(const Call *c, const json_t *alone, char **reterr) {
+static int start_election_unit(const Call *c, char **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
-        const char *const argv[] = { program, "elect", json_get_string(alone, "cluster"),
-                                     json_get_string(alone, "member"), NULL };
+        const char *const argv[] = { program, "elect", c->request.manage_unit.alone.cluster,
+                                     c->request.manage_unit.alone.member, NULL };
         _cleanup_free_ char *own = format(METHOD_UNIT, c->job, c->step, c->method);
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         UnitProperties p;
@@ -176,9 +176,9 @@ static void report_election_failure(const Call *c) {
 }
 
 int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
-        const json_t *alone = c->request.manage_unit.alone;
+        bool alone = c->request.manage_unit.alone.cluster;
         _cleanup_free_ char *why = NULL;
-        int r = alone ? start_election_unit(c, alone, &why) : 0;
+        int r = alone ? start_election_unit(c, &why) : 0;
 
         if (r < 0)
                 call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd will wait for its election timeout: %s",

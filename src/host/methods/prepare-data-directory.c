@@ -131,7 +131,7 @@ int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
                 r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r >= 0 && unit_has_processes(&unit))
                 return fail(reterr, -EBUSY, "%s is running on this host", DH_ETCD_UNIT);
-        if (r >= 0 && c->again) /* it may have died after it was filled */
+        if (r >= 0 && c->request.call.again) /* it may have died after it was filled */
                 r = data_directory_make_empty(p.path, tag, reterr);
         if (r >= 0)
                 r = data_directory_state(p.path, &state, reterr);

@@ -20,6 +20,7 @@
 #include "protocol/method-files.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
+#include "disk/origin.h"
 
 #define NOTE "swap" /* { "path": the data directory, "keep_used": b } */
 #define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
@@ -157,9 +158,9 @@ static int undo_swap(const Call *c, const char *step, const json_t *note, char *
 }
 
 int restore_undo(const Call *c, char **reterr) {
-        _cleanup_json_ json_t *origin = origin_read();
+        _cleanup_(data_origin_done) DataOrigin origin = {};
 
-        if (streq(json_get_string(origin, "job"), c->job))
+        if (data_origin_find(&origin) && streq(origin.job, c->job))
                 return fail(reterr, -EPERM, "job %s is past its point of no return on this host", c->job);
         return call_each_note(c, NOTE, undo_swap, reterr);
 }
@@ -178,7 +179,7 @@ static int finish_swap(const Call *c, const char *step, const json_t *note, char
 static int finish_data(const Call *c, char **reterr) {
         int r;
 
-        r = origin_write(c->job, c->request.restore.kind, c->request.restore.left_out, reterr);
+        r = data_origin_set(c->job, c->request.restore.kind, c->request.restore.left_out, reterr);
         if (r < 0)
                 return r;
         return call_each_note(c, NOTE, finish_swap, reterr);

@@ -20,7 +20,7 @@
 static int with_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
         const SurveyRequest *request = &c->request.survey;
         _cleanup_json_ json_t *clients = NULL;
-        ConfigureRequest configure;
+        _cleanup_(configure_request_done) ConfigureRequest configure = {};
         json_t *future;
         int r;
 

@@ -114,28 +114,26 @@ int try_connect_run(const Call *c, json_t **ret, char **reterr) {
         const char *argv[2 + URLS_MAX + 1] = { DHETCD_LIBEXEC_DIR "/dhetcd-host", "connect" };
         const Command command = { "connect", "Checking which hosts are reachable", argv, UNIT_TIMEOUT,
                                   .network = true };
-        const json_t *urls = c->request.try_connect.urls;
+        char *const *urls = c->request.try_connect.urls;
         char text[OUTPUT_SIZE_MAX], address[ADDRESS_MAX], *rest = NULL;
-        _cleanup_json_ json_t *results = json_array();
+        _cleanup_strv_ char **results = NULL;
         _cleanup_free_ char *why = NULL;
         uint16_t port;
-        json_t *url;
-        size_t i;
         int r;
 
-        if (json_array_size(urls) > URLS_MAX)
+        if (strv_length(urls) > URLS_MAX)
                 return fail(reterr, -E2BIG, "more than %u URLs", URLS_MAX);
-        json_array_foreach (urls, i, url) {
-                argv[2 + i] = json_string_value(url);
-                if (!argv[2 + i] || address_from_url(argv[2 + i], address, &port) < 0)
-                        return fail(reterr, -EINVAL, "'%s' is not https://ADDRESS:PORT", SHORT(argv[2 + i] ?: ""));
+        for (size_t i = 0; urls && urls[i]; i++) {
+                argv[2 + i] = urls[i];
+                if (address_from_url(urls[i], address, &port) < 0)
+                        return fail(reterr, -EINVAL, "'%s' is not https://ADDRESS:PORT", SHORT(urls[i]));
         }
         r = command_run(c->bus, &command, text, sizeof(text), &why);
         if (r < 0)
                 return fail(reterr, r, "connections cannot be tested from this host: %s", error_text(why, r));
         for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
-                if (json_array_append_new(results, json_string(line)) < 0)
+                if (strv_append(&results, line) < 0)
                         return -ENOMEM;
-        *ret = json_pack("{sO}", "results", results);
+        *ret = try_connect_answer_write(&(TryConnectAnswer){ .results = results });
         return *ret ? 0 : -ENOMEM;
 }

@@ -64,10 +64,10 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
 
 static int call_generator(Work *w, char **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
-        _cleanup_json_ json_t *servers = json_from_strv(nodes), *membership = NULL;
+        _cleanup_json_ json_t *membership = NULL;
         int r;
 
-        if (!nodes || !servers)
+        if (!nodes)
                 return -ENOMEM;
 
         r = nodes_membership(w, NODES_DURING_JOB, &membership);
@@ -75,7 +75,7 @@ static int call_generator(Work *w, char **reterr) {
                 return r;
 
         const GenerateRequest request = {
-                .servers = servers,
+                .servers = nodes,
                 .cluster_id = w->roster.cluster_id,
                 .membership = membership,
         };

@@ -129,11 +129,9 @@ static int end_first_phase(Work *w, const char *why, char **reterr) {
 }
 
 static int drop_added_trust(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *membership = NULL, *clients = json_array();
+        _cleanup_json_ json_t *membership = NULL;
+        char *const clients[] = { NULL };
         int r;
-
-        if (!clients)
-                return -ENOMEM;
 
         r = nodes_membership(w, NODES_AFTER_JOB, &membership);
         if (r < 0)

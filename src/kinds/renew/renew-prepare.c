@@ -60,12 +60,12 @@ const Step step_renew_generate = {
 /* ---- on the hosts ---- */
 
 typedef struct Prepared {
-        json_t *answer;
+        RenewAnswer answer;
         char *error;
         int r;
 } Prepared;
 
-static int prepare_host(Work *w, Host *h, json_t **ret, char **reterr) {
+static int prepare_host(Work *w, Host *h, RenewAnswer *ret, char **reterr) {
         _cleanup_free_ char *number = format("%u", h->number);
         _cleanup_json_ json_t *membership = NULL;
         int r;
@@ -96,8 +96,8 @@ static int prepare_in_thread(Work *w, Host *h, void *userdata, char **reterr) {
         return 0;
 }
 
-static void warn_of_kept(Work *w, const Host *h, const json_t *folders) {
-        _cleanup_free_ char *names = json_array_size(folders) > 0 ? json_join(folders, ", ") : NULL;
+static void warn_of_kept(Work *w, const Host *h, char *const *folders) {
+        _cleanup_free_ char *names = strv_length(folders) > 0 ? strv_join(folders, ", ") : NULL;
 
         if (names)
                 work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, h,
@@ -119,9 +119,9 @@ static int prepare_hosts(Work *w, json_t *future, char **reterr) {
                 const Host *h = w->roster.hosts + i;
 
                 result = fail_also(reterr, result, all[i].r, all[i].error);
-                warn_of_kept(w, h, json_object_get(all[i].answer, "kept"));
-                (void) json_object_set(future, h->address, json_object_get(all[i].answer, "tls"));
-                json_decref(all[i].answer);
+                warn_of_kept(w, h, all[i].answer.kept);
+                (void) json_object_set(future, h->address, (json_t *) all[i].answer.tls);
+                renew_answer_done(&all[i].answer);
                 free(all[i].error);
         }
         return result;

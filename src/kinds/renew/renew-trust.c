@@ -87,7 +87,8 @@ static int future_membership(const Work *w, json_t **ret) {
 int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
         _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(lacking_done) Lacking lacking = {};
-        _cleanup_json_ json_t *membership = NULL, *clients = json_array();
+        _cleanup_json_ json_t *membership = NULL;
+        char *const clients[] = { NULL };
         int r;
 
         r = find_lacking(w, h, &lacking, reterr);
@@ -96,7 +97,7 @@ int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
 
         peers = certificates_format(&lacking.peers);
         users = certificates_format(&lacking.users);
-        if (!peers || !users || !clients)
+        if (!peers || !users)
                 return -ENOMEM;
 
         r = future_membership(w, &membership);

@@ -41,7 +41,7 @@ static int check_programs(Work *w, bool *ret_bumps, char **reterr) {
         *ret_bumps = true;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                _cleanup_json_ json_t *answer = NULL;
+                _cleanup_(check_restore_answer_done) CheckRestoreAnswer answer = {};
                 int r;
 
                 if (!gets_data(w, h))
@@ -49,7 +49,7 @@ static int check_programs(Work *w, bool *ret_bumps, char **reterr) {
                 r = host_check_restore(h->client, CALL_TIMEOUT, &answer, reterr);
                 if (r < 0)
                         return r;
-                *ret_bumps = *ret_bumps && json_is_true(json_object_get(answer, "bumps"));
+                *ret_bumps = *ret_bumps && answer.bumps;
         }
         return 0;
 }
@@ -212,7 +212,7 @@ int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
 }
 
 int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) {
-        _cleanup_json_ json_t *left_out = left_out_addresses(w);
+        _cleanup_strv_ char **left_out = left_out_addresses(w);
         const RestoreRequest request = {
                 .action = action,
                 .kind = w->request->kind->name,
@@ -232,12 +232,11 @@ const json_t *restore_passwords(const Work *w) {
 
 static int set_cluster_id(Work *w, Host *h, char **reterr) {
         const char *old = json_get_string(txn_recall(w->transaction, NOTE), "old_cluster");
-        _cleanup_json_ json_t *change =
-                json_pack("{ss so}", "from", old, "to", json_sprintf("%" PRIx64, w->roster.etcd_cluster_id));
+        _cleanup_free_ char *new = format("%" PRIx64, w->roster.etcd_cluster_id);
 
-        if (!change)
+        if (!new)
                 return -ENOMEM;
-        return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .etcd_cluster_id = change },
+        return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .etcd_cluster_id = { old, new } },
                               CALL_TIMEOUT, reterr);
 }
 

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "unit-dependents.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "basic/string-util.h"
+#include "unit-state.h"
+
+#define UNITS_MAX 1024U
+
+int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, char **reterr) {
+        _cleanup_strv_ char **seen = NULL, **running = NULL;
+        int r;
+
+        assert(unit);
+        assert(ret);
+
+        r = strv_append(&seen, unit);
+        if (r < 0)
+                return r;
+
+        /* A stop also passes through units that are not running. */
+        for (size_t i = 0; seen[i]; i++) {
+                _cleanup_(unit_state_done) UnitState state = {};
+
+                if (i > UNITS_MAX)
+                        return fail(reterr, -E2BIG, "more than %u units depend on %s", UNITS_MAX, unit);
+
+                r = unit_read_state(bus, seen[i], &state, reterr);
+                if (r < 0)
+                        return r;
+
+                if (i > 0 && unit_runs(&state) && strv_append(&running, seen[i]) < 0)
+                        return -ENOMEM;
+
+                STRV_FOREACH (next, state.stops)
+                        if (!strv_contains(seen, *next) && strv_append(&seen, *next) < 0)
+                                return -ENOMEM;
+        }
+
+        strv_sort(running);
+        *ret = TAKE_PTR(running);
+        return 0;
+}
