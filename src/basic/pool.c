@@ -74,3 +74,24 @@ char *pool_format(Pool **pool, const char *fmt, ...) {
         va_end(ap);
         return pool_take(pool, text);
 }
+
+char *pool_text(Pool **pool, const char *s) {
+        _cleanup_(json_decrefp) json_t *valid = json_string(s);
+        char *copy = pool_strdup(pool, s);
+
+        if (copy && !valid)
+                text_make_printable(copy);
+        return copy;
+}
+
+char **pool_texts(Pool **pool, char *const *list) {
+        size_t n = strv_length(list);
+        char **copy = pool_calloc(pool, n + 1, sizeof(char *));
+
+        for (size_t i = 0; copy && i < n; i++) {
+                copy[i] = pool_text(pool, list[i]);
+                if (!copy[i])
+                        return NULL;
+        }
+        return copy;
+}

@@ -20,3 +20,8 @@ char **pool_take_strv(Pool **pool, char **list);
 void *pool_calloc(Pool **pool, size_t n, size_t size); /* not NULL for n == 0 */
 char *pool_strdup(Pool **pool, const char *s);         /* NULL for NULL */
 char *pool_format(Pool **pool, const char *fmt, ...) _printf_(2, 3);
+
+/* Copies for a record that will be written: a text that is not UTF-8 is made printable. pool_texts() returns an empty
+ * list for NULL. */
+char *pool_text(Pool **pool, const char *s);
+char **pool_texts(Pool **pool, char *const *list);

@@ -6,28 +6,28 @@
 #include "basic/string-util.h"
 #include "deephaven/yaml/config-yaml.h"
 
-json_t *host_addresses(void) {
+char **host_addresses(void) {
         _cleanup_strv_ char **all = NULL;
-        json_t *list = json_array();
+        char **list = NULL;
 
         (void) (address_list(&all) < 0);
         STRV_FOREACH (address, all)
                 if (address_check(*address) >= 0)
-                        (void) json_array_append_new(list, json_string(*address));
+                        (void) (strv_append(&list, *address) < 0);
         return list;
 }
 
 const char *host_own_address(char ret[static 256]) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-        _cleanup_json_ json_t *all = NULL;
+        _cleanup_strv_ char **all = NULL;
         uint16_t port;
 
         if (config_yaml_read(DH_ETCD_CONFIG, &c, NULL) >= 0 && c->initial_advertise_peer_urls &&
             address_from_url(c->initial_advertise_peer_urls, ret, &port) >= 0)
                 return ret;
         all = host_addresses();
-        if (json_array_size(all) > 0)
-                snprintf(ret, 256, "%s", json_string_value(json_array_get(all, 0)));
+        if (all)
+                snprintf(ret, 256, "%s", all[0]);
         else {
                 char name[256] = "";
 

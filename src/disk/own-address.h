@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "basic/json-util.h"
+#include "basic/string-util.h"
 
-/* Returns all addresses of this host that other hosts could use; NULL on OOM. */
-json_t *host_addresses(void);
+/* Returns all addresses of this host that other hosts could use; the caller frees them. */
+char **host_addresses(void);
 
 /* This host as the others call it: its peer address, else its first address, else its name. Never NULL. */
 const char *host_own_address(char ret[static 256]);

@@ -117,26 +117,26 @@ int host_roots(char ***ret, char **reterr) {
 
 /* ---- what is in the way ---- */
 
-static void add_obstacle(json_t *list, const char *path) {
+static void add_obstacle(char ***list, const char *path) {
         _cleanup_free_ char *why = NULL;
 
-        if (path && json_array_size(list) < OBSTACLES_MAX && replaceable_check_path(path, &why) < 0)
-                (void) json_array_append_new(list, json_string(why ?: path));
+        if (path && strv_length(*list) < OBSTACLES_MAX && replaceable_check_path(path, &why) < 0)
+                obstacle_add(list, "%s", why ?: path);
 }
 
 /* A new CA is added to what config.yaml trusts, but not to a file that is root's own. */
-static void check_ca_file(json_t *list, char *const *roots, const char *file) {
+static void check_ca_file(char ***list, char *const *roots, const char *file) {
         static const char text[] = "%s, which %s trusts, is owned by root, and a new CA could not be added to it. Copy "
                                    "it to %s, and configure that copy instead";
         _cleanup_free_ char *real = file ? realpath(file, NULL) : NULL;
 
         add_obstacle(list, file);
-        if (real && roots && !strv_covers(roots, real) && json_array_size(list) < OBSTACLES_MAX)
-                (void) json_array_append_new(list, json_sprintf(text, file, DH_ETCD_CONFIG, DH_ETCD_LATEST));
+        if (real && roots && !strv_covers(roots, real) && strv_length(*list) < OBSTACLES_MAX)
+                obstacle_add(list, text, file, DH_ETCD_CONFIG, DH_ETCD_LATEST);
 }
 
 /* Those of each client's files that a new node changes. */
-static void check_clients(json_t *list) {
+static void check_clients(char ***list) {
         _cleanup_(closedirp) DIR *d = opendir(DH_CLIENT_DIR);
         struct dirent *e;
 
@@ -154,23 +154,33 @@ static void check_clients(json_t *list) {
         }
 }
 
-json_t *host_obstacles(void) {
+void obstacle_add(char ***list, const char *fmt, ...) {
+        _cleanup_free_ char *text = NULL;
+        va_list ap;
+
+        va_start(ap, fmt);
+        text = format_args(fmt, ap);
+        va_end(ap);
+        (void) (strv_append(list, text ?: "out of memory") < 0);
+}
+
+char **host_obstacles(void) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_strv_ char **roots = NULL;
         _cleanup_free_ char *why = NULL;
-        json_t *list = json_array();
+        char **list = NULL;
 
         if (host_roots(&roots, &why) < 0)
-                (void) json_array_append_new(list, json_string(why ?: "out of memory"));
-        add_obstacle(list, DH_ETCD_CONFIG);
+                obstacle_add(&list, "%s", why ?: "out of memory");
+        add_obstacle(&list, DH_ETCD_CONFIG);
         if (access(DH_ETCD_CONFIG, F_OK) < 0) /* a new node, which gets the unit, too */
-                add_obstacle(list, host_unit_files[0]);
+                add_obstacle(&list, host_unit_files[0]);
         if (config_yaml_read(DH_ETCD_CONFIG, &c, NULL) >= 0) {
-                check_ca_file(list, roots, c->peer.trusted_ca_file);
+                check_ca_file(&list, roots, c->peer.trusted_ca_file);
                 if (!streq(c->peer.trusted_ca_file, c->client.trusted_ca_file))
-                        check_ca_file(list, roots, c->client.trusted_ca_file);
+                        check_ca_file(&list, roots, c->client.trusted_ca_file);
         }
-        add_obstacle(list, DH_PACKAGE);
-        check_clients(list);
+        add_obstacle(&list, DH_PACKAGE);
+        check_clients(&list);
         return list;
 }

@@ -16,4 +16,5 @@ int host_roots(char ***ret, char **reterr) _must_check_;
 extern char *const host_unit_files[];
 
 /* Why a job could not change this host, a sentence each; empty where it can. */
-json_t *host_obstacles(void);
+char **host_obstacles(void);
+void obstacle_add(char ***list, const char *fmt, ...) _printf_(2, 3);

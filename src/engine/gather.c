@@ -269,7 +269,7 @@ int view_gather_installation(Work *w, View *v, char **reterr) {
         v->now = now_real();
         v->job.id = w->job;
         r = examine_cluster(w, &own, v, &why);
-        if (r == -ECANCELED || r == -ENOMEM || !own.answer)
+        if (r == -ECANCELED || r == -ENOMEM || !host_facts_known(&own))
                 return fail(reterr, r, "%s", error_text(why, r));
         if (r < 0) {
                 view_cluster_done(&v->cluster);

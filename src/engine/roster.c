@@ -125,18 +125,13 @@ void work_drop_last_host(Work *w) {
 
 int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reterr) {
         char seen[ADDRESS_MAX];
-        json_t *address;
-        size_t i;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (address_seen_by(h->address, seen) >= 0 && address_check(seen) >= 0)
                         return work_add_host(w, seen, NULL, 0, NULL, NULL, 0, ret);
-        json_array_foreach (facts->addresses, i, address) {
-                const char *s = json_string_value(address);
-
-                if (s && address_check(s) >= 0 && address_is_local(s) > 0)
-                        return work_add_host(w, s, NULL, 0, NULL, NULL, 0, ret);
-        }
+        STRV_FOREACH (address, facts->addresses)
+                if (address_check(*address) >= 0 && address_is_local(*address) > 0)
+                        return work_add_host(w, *address, NULL, 0, NULL, NULL, 0, ret);
         return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
 }
 

@@ -4,6 +4,8 @@
 
 #include "etcd-internal.h"
 
+#include <inttypes.h>
+
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
@@ -165,4 +167,13 @@ int etcd_malformed(const char *endpoint, const char *method, const char *what, c
 bool etcd_error_is_transient(int error) {
         return error == -ECONNREFUSED || error == -EHOSTUNREACH || error == -ENETUNREACH || error == -ECONNRESET ||
                error == -ETIMEDOUT || error == -EHOSTDOWN;
+}
+
+const char *etcd_id_to_text(char ret[static ID_TEXT_SIZE], uint64_t id) {
+        (void) snprintf(ret, ID_TEXT_SIZE, "%" PRIx64, id);
+        return id != 0 ? ret : NULL;
+}
+
+uint64_t etcd_id_from_text(const char *text) {
+        return text ? strtoull(text, NULL, 16) : 0;
 }

@@ -166,3 +166,9 @@ int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, char *
 
 /* Returns whether the error may be transient: no leader, no connection, or a timeout. */
 bool etcd_error_is_transient(int error);
+
+/* A member's or a cluster's ID in hexadecimal, and NULL for 0. ID_TEXT() is valid until its block ends. */
+#define ID_TEXT_SIZE 17U
+#define ID_TEXT(id) etcd_id_to_text((char[ID_TEXT_SIZE]){ 0 }, id)
+const char *etcd_id_to_text(char ret[static ID_TEXT_SIZE], uint64_t id);
+uint64_t etcd_id_from_text(const char *text);

@@ -44,9 +44,6 @@ int call_run_unit(const Call *c, json_t **ret, char **reterr) _must_check_;
 
 uint64_t call_timeout(const Call *c); /* microseconds: what its scripts and units may take */
 
-/* [ { "file", "not_before_usec", "not_after_usec" } ] of one or two files; NULL: none. */
-json_t *certificate_facts(const char *of_peers, const char *of_clients);
-
 char *call_snapshot(const Call *c, const char *step); /* its path; caller frees, NULL on OOM */
 
 /* Saves a note for the undo in host/JOB/notes/STEP.KIND. Only the first of a step counts. */

@@ -4,6 +4,7 @@
 /* The shared settings of config.yaml (deephaven/yaml/config-settings.h) on their way from a member to a new node. The
  * method Settings answers { "values": SETTINGS, "files": { ID: Base64 } }; Unpack takes that as "settings". */
 
+#include "protocol/host-facts.h"
 #include "stage.h"
 
 #define SETTINGS_FILES_SIZE_MAX (640U * 1024U) /* of all together: a request may have 1 MiB */
@@ -11,7 +12,7 @@
 /* ---- read-settings.c ---- */
 
 /* Sets the facts config.all_settings and config.settings_error. */
-void settings_add_facts(json_t *facts, const char *config_text, size_t size);
+void settings_add_facts(HostFacts *facts, const char *config_text, size_t size);
 
 /* Reads a file that config.yaml names. config.yaml belongs to the user etcd, so a file that this user may not read is
  * refused: root would otherwise fetch any secret for that user. */

@@ -87,7 +87,7 @@ static int add_etcd_address(const InspectedHosts *hosts, CnfNode *node) {
                         return 0;
         FOREACH_ITEM (h, hosts, items)
                 STRV_FOREACH (address, node->addresses)
-                        if (json_has_string(h->facts->addresses, *address))
+                        if (strv_contains(h->facts->addresses, *address))
                                 return strv_append(&node->addresses, h->address);
         return 0;
 }

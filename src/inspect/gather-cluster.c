@@ -11,6 +11,7 @@
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/lock-file.h"
 #include "protocol/job-kind.h"
+#include "protocol/roster.h"
 
 /* A member without a leader answers at once, or waits for a login that it cannot serve. */
 #define LEADERLESS_TIMEOUT (2 * USEC_PER_SEC)
@@ -79,22 +80,23 @@ static int add_endpoints_as_members(ViewCluster *c) {
 
 /* The job that has locked this host may have added members that config.yaml does not list yet. */
 static int assume_nodes_of_job(const char *job, View *v) {
-        _cleanup_json_ json_t *plan = job_id_is_valid(job) ? host_plan_read(job) : NULL;
-        json_t *host;
-        size_t i;
+        _cleanup_json_ json_t *json = job_id_is_valid(job) ? host_plan_read(job) : NULL;
+        _cleanup_(portable_plan_done) PortablePlan stored = {};
 
-        json_array_foreach (json_object_get(json_object_get(plan, "plan"), "hosts"), i, host) {
-                const char *peer_url = json_get_string(host, "peer_url");
+        if (portable_plan_read(json, &stored, NULL) < 0)
+                return 0;
+
+        FOREACH_ITEM (host, &stored.plan, hosts) {
                 ViewMember *m;
                 int r;
 
-                if (!peer_url || view_member_by_peer(v, peer_url))
+                if (!host->peer_url || view_member_by_peer(v, host->peer_url))
                         continue;
-                r = view_assume_member(v, json_get_string(host, "name"), peer_url, json_get_string(host, "client_url"),
-                                       &m);
+
+                r = view_assume_member(v, host->name, host->peer_url, host->client_url, &m);
                 if (r < 0)
                         return r;
-                m->vote_unknown = !json_is_true(json_object_get(host, "member"));
+                m->vote_unknown = !host->member;
         }
         return 0;
 }

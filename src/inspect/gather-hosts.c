@@ -38,8 +38,7 @@ int view_add_own_facts(View *v, const HostFacts *own) {
                 return r;
 
         h->this_host = true;
-        host_facts_read(json_incref(own->answer), &h->facts);
-        return 0;
+        return host_facts_copy(own, &h->facts);
 }
 
 /* The vendor's scripts run here and on the new nodes. Other members are asked only if this host is not one. */
@@ -54,30 +53,18 @@ static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail
         return !own || (own->role != ROLE_MEMBER && own->role != ROLE_LEAVING);
 }
 
-static int query_facts(const InspectedHost *h, HostDetail detail, HostFacts *ret, char **reterr) {
-        json_t *answer;
-        int r;
-
-        if (detail != DETAIL_EXAMINE)
-                return host_describe(h->client, CALL_TIMEOUT, ret, reterr);
-
-        r = host_examine(h->client, CALL_TIMEOUT, &answer, reterr);
-        if (r < 0)
-                return r;
-
-        host_facts_read(answer, ret);
-        return 0;
-}
-
 static int query_host(const Query *query) {
         const InspectedHost *h = query->asked;
         ViewHost *host = query->host;
         int r;
 
-        if (host->facts.answer || host->error)
+        if (host_facts_known(&host->facts) || host->error)
                 return 0;
 
-        r = query_facts(h, query->detail, &host->facts, &host->error);
+        if (query->detail == DETAIL_EXAMINE)
+                r = host_examine(h->client, CALL_TIMEOUT, &host->facts, &host->error);
+        else
+                r = host_describe(h->client, CALL_TIMEOUT, &host->facts, &host->error);
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0) {
@@ -87,8 +74,9 @@ static int query_host(const Query *query) {
         }
 
         host->clock_skew = host->facts.time_usec - (int64_t) now_real();
-        host_facts_done(h->facts);
-        host_facts_read(json_incref(host->facts.answer), h->facts);
+        r = host_facts_copy(&host->facts, h->facts);
+        if (r < 0)
+                return r;
         if (!query->admin_user)
                 return 0;
 
@@ -182,11 +170,11 @@ int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresse
 
 /* A member that a rescue or a restore has left out matters only while its etcd runs. */
 static int add_left_out_hosts(const Inspector *in, const View *v, const ViewHost *h, char ***tried, char ***addresses) {
-        for (size_t i = 0; in->etcd && i < json_array_size(h->facts.origin.left_out) && i < EXAMINED_HOSTS_MAX; i++) {
-                const char *address = json_string_value(json_array_get(h->facts.origin.left_out, i));
+        for (size_t i = 0; in->etcd && i < strv_length(h->facts.origin.left_out) && i < EXAMINED_HOSTS_MAX; i++) {
+                const char *address = h->facts.origin.left_out[i];
                 _cleanup_free_ char *peer_url = NULL;
 
-                if (!address || address_check(address) < 0 || view_host(v, address) || strv_contains(*tried, address))
+                if (address_check(address) < 0 || view_host(v, address) || strv_contains(*tried, address))
                         continue;
 
                 peer_url = address_url(address, DH_ETCD_PEER_PORT);

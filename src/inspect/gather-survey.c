@@ -27,11 +27,8 @@ static bool has_not_started(const View *v, const ViewHost *h) {
 
 /* Another job may be about to start etcd on a host that it has locked, so no listener takes the ports there. */
 static bool listens(const View *v, const ViewHost *h) {
-        return has_not_started(v, h) && h->facts.answer && (!h->facts.lock.job || streq(h->facts.lock.job, v->job.id));
-}
-
-static int add_peer(json_t *peers, json_t *peer) {
-        return json_array_append_new(peers, peer) < 0 ? -ENOMEM : 0;
+        return has_not_started(v, h) && host_facts_known(&h->facts) &&
+               (!h->facts.lock.job || streq(h->facts.lock.job, v->job.id));
 }
 
 static bool is_in_scratch_cluster(const View *v, const char *address) {
@@ -42,23 +39,31 @@ static bool is_in_scratch_cluster(const View *v, const char *address) {
 
 /* In a rehearsal no member is restarted, so none accepts a new CA yet. A member then tries the new node with the trust
  * that it would have. The new node tries only the way to the member, and its certificate at its own port. */
-static int add_member_as_peer(json_t *peers, const View *v, const ViewHost *from, const ViewMember *to) {
+static void add_member_as_peer(SurveyRequest *request, const View *v, const ViewHost *from, const ViewMember *to) {
         const char *trust = v->scratch ? v->scratch->peer_trust : NULL;
         bool from_scratch = is_in_scratch_cluster(v, from->address), to_scratch = is_in_scratch_cluster(v, to->address);
         bool tls = !has_not_started(v, from) && !(trust && from_scratch && !to_scratch);
 
         if (streq(to->address, from->address) && !from_scratch)
-                return 0;
+                return;
 
-        return add_peer(peers, json_pack("{ss sb sb ss*}", "url", to->peer_url, "tls", (int) tls, "listener", 0,
-                                         "trust", to_scratch && !from_scratch ? trust : NULL));
+        request->peers[request->n_peers++] = (SurveyPeer){
+                .url = to->peer_url,
+                .tls = tls,
+                .trust = to_scratch && !from_scratch ? trust : NULL,
+        };
 }
 
-static int add_port_of_new_node(json_t *peers, const View *v, const ViewHost *node, uint16_t port, bool measure) {
-        _cleanup_free_ char *url = address_url(node->address, port);
+static int add_port_of_new_node(SurveyRequest *request, const View *v, const ViewHost *node, uint16_t port,
+                                bool measure) {
+        const char *url = pool_take(&request->pool, address_url(node->address, port));
 
-        return add_peer(peers, json_pack("{ss sb sb sb}", "url", url, "tls", 0, "listener", (int) listens(v, node),
-                                         "measure", (int) measure));
+        if (!url)
+                return -ENOMEM;
+
+        request->peers[request->n_peers++] =
+                (SurveyPeer){ .url = url, .listener = listens(v, node), .measure = measure };
+        return 0;
 }
 
 static bool tries_client_ports(const Survey *s, const ViewHost *h) {
@@ -80,60 +85,43 @@ static bool is_peer(const Survey *s, const ViewHost *h) {
 
 /* Each present or future member tries the peer port of every other. This host, which asks etcd, also tries the client
  * port of the new nodes. */
-static int list_peers(const Survey *s, const ViewHost *from, json_t *peers) {
+static int list_peers(const Survey *s, const ViewHost *from, SurveyRequest *request) {
         const View *v = s->view;
         int r;
 
-        FOREACH_VIEW_MEMBER (m, v) {
-                if (!is_peer(s, from) || !runs(m))
-                        continue;
+        request->peers = pool_calloc(&request->pool, v->cluster.n_members + 2 * v->n_hosts, sizeof(SurveyPeer));
+        if (!request->peers)
+                return -ENOMEM;
 
-                r = add_member_as_peer(peers, v, from, m);
-                if (r < 0)
-                        return r;
-        }
+        FOREACH_VIEW_MEMBER (m, v)
+                if (is_peer(s, from) && runs(m))
+                        add_member_as_peer(request, v, from, m);
 
         FOREACH_VIEW_HOST (node, v) {
                 if (!(s->flags & SURVEY_NEW_NODES) || node == from || !has_not_started(v, node))
                         continue;
 
-                r = is_peer(s, from) ? add_port_of_new_node(peers, v, node, DH_ETCD_PEER_PORT, measures_speed(s, from))
-                                     : 0;
-                if (r < 0)
-                        return r;
-
-                r = tries_client_ports(s, from)
-                            ? add_port_of_new_node(peers, v, node, DH_ETCD_CLIENT_PORT, /* measure= */ false)
-                            : 0;
-                if (r < 0)
-                        return r;
+                if (is_peer(s, from)) {
+                        r = add_port_of_new_node(request, v, node, DH_ETCD_PEER_PORT, measures_speed(s, from));
+                        if (r < 0)
+                                return r;
+                }
+                if (tries_client_ports(s, from)) {
+                        r = add_port_of_new_node(request, v, node, DH_ETCD_CLIENT_PORT, /* measure= */ false);
+                        if (r < 0)
+                                return r;
+                }
         }
         return 0;
 }
 
-static json_t *listener_request(const Survey *s, const ViewHost *node) {
+static int count_connections(const Survey *s, const ViewHost *node) {
         int connections = 0;
 
-        if (!(s->flags & SURVEY_NEW_NODES) || !listens(s->view, node))
-                return NULL;
-
         FOREACH_VIEW_HOST (h, s->view)
-                if (h != node && h->facts.answer)
+                if (h != node && host_facts_known(&h->facts))
                         connections += is_peer(s, h) + tries_client_ports(s, h);
-        return json_pack("{ss si}", "address", node->address, "connections", connections);
-}
-
-static json_t *scratch_request(const View *v) {
-        json_t *addresses;
-
-        if (!v->scratch)
-                return NULL;
-
-        addresses = json_array();
-        FOREACH_VIEW_HOST (h, v)
-                if (is_in_scratch_cluster(v, h->address))
-                        (void) json_array_append_new(addresses, json_string(h->address));
-        return json_pack("{so si}", "addresses", addresses, "port", (int) v->scratch->client_port);
+        return connections;
 }
 
 static bool would_refuse(const View *v, const ViewMember *m, const ViewHost *from) {
@@ -141,19 +129,34 @@ static bool would_refuse(const View *v, const ViewMember *m, const ViewHost *fro
 }
 
 /* Clients do not try endpoints that are known not to answer: other checks report those members. */
-static json_t *clients_request(const View *v, const ViewHost *from, json_t *logins) {
-        _cleanup_json_ json_t *skip = json_array();
+static int describe_clients(const Survey *s, const ViewHost *from, Pool **pool, SurveyFolders *ret) {
+        const View *v = s->view;
+        char **skip = pool_calloc(pool, v->cluster.n_members + v->n_hosts + 1, sizeof(char *));
+        char **scratch = pool_calloc(pool, v->n_hosts + 1, sizeof(char *));
+
+        if (!skip || !scratch)
+                return -ENOMEM;
+
+        *ret = (SurveyFolders){
+                .skip = skip,
+                .login = v->cluster.source == LIST_OF_QUORUM,
+                .logins = s->flags & SURVEY_KNOWN_LOGINS ? *s->asked->logins : NULL,
+        };
+        if (v->scratch) {
+                ret->scratch.addresses = scratch;
+                ret->scratch.port = v->scratch->client_port;
+        }
 
         FOREACH_VIEW_MEMBER (m, v)
-                if ((!member_answers(m) || would_refuse(v, m, from)) && member_address(m) &&
-                    json_array_append_new(skip, json_string(m->address)) < 0)
-                        return NULL;
-        FOREACH_VIEW_HOST (h, v)
-                if (has_not_started(v, h) && json_array_append_new(skip, json_string(h->address)) < 0)
-                        return NULL;
-
-        return json_pack("{sO sb sO* so*}", "skip", skip, "login", v->cluster.source == LIST_OF_QUORUM, "logins",
-                         logins, "scratch", scratch_request(v));
+                if ((!member_answers(m) || would_refuse(v, m, from)) && member_address(m))
+                        *skip++ = m->address;
+        FOREACH_VIEW_HOST (h, v) {
+                if (has_not_started(v, h))
+                        *skip++ = h->address;
+                if (is_in_scratch_cluster(v, h->address))
+                        *scratch++ = h->address;
+        }
+        return 0;
 }
 
 /* A new node has no unit yet. The vendor's script will make it the same one as on the members. */
@@ -167,69 +170,64 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
         return NULL;
 }
 
-static int ask_host(const Survey *s, const InspectedHost *h, const ViewHost *host, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *peers = json_array(), *listen = listener_request(s, host);
-        _cleanup_json_ json_t *clients =
-                clients_request(s->view, host, s->flags & SURVEY_KNOWN_LOGINS ? *h->logins : NULL);
-        bool vendor_files = s->flags & SURVEY_VENDOR_FILES,
-             new_node = is_in_scratch_cluster(s->view, host->address) ||
-                        ((s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host));
+static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, char **reterr) {
+        const SurveyListener listener = { host->address, count_connections(s, host) };
+        bool waits = (s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host);
+        SurveyFolders clients;
+        _cleanup_(survey_request_done) SurveyRequest request = {
+                .listen = waits && listens(s->view, host) ? &listener : NULL,
+                .clients = &clients,
+                .configure = s->asked->configure,
+                .package = s->flags & SURVEY_VENDOR_FILES,
+                .cnf = s->flags & SURVEY_VENDOR_FILES,
+        };
         int r;
 
-        if (!peers || !clients)
-                return -ENOMEM;
+        if (waits || is_in_scratch_cluster(s->view, host->address))
+                request.etcd = etcd_program(s->view, host);
 
-        r = list_peers(s, host, peers);
+        r = describe_clients(s, host, &request.pool, &clients);
         if (r < 0)
                 return r;
 
-        const SurveyRequest request = {
-                .peers = peers,
-                .listen = listen,
-                .clients = clients,
-                .configure = h->configure,
-                .etcd = new_node ? etcd_program(s->view, host) : NULL,
-                .package = vendor_files,
-                .cnf = vendor_files,
-        };
-        return host_survey(h->client, s->flags & SURVEY_FUTURE_FILES ? s->job : NULL, &request, ret, reterr);
+        r = list_peers(s, host, &request);
+        if (r < 0)
+                return r;
+
+        return host_survey(s->asked->client, s->flags & SURVEY_FUTURE_FILES ? s->job : NULL, &request, ret, reterr);
 }
 
 /* Each login costs a member a bcrypt hash, which is most of a survey's time. */
-static void remember_logins(const InspectedHost *h, const json_t *answer) {
-        json_t *client;
-        size_t i;
-
+static void remember_logins(const InspectedHost *h, const SurveyAnswer *answer) {
         json_decref(*h->logins);
         *h->logins = json_object();
-        json_array_foreach (json_object_get(answer, "clients"), i, client)
-                if (json_is_true(json_object_get(client, "logged_in")) && json_get_string(client, "stamp"))
-                        (void) json_object_set(*h->logins, json_get_string(client, "folder"),
-                                               json_object_get(client, "stamp"));
+        FOREACH_ITEM (client, answer, clients)
+                if (client->logged_in && client->stamp)
+                        (void) json_object_set_new(*h->logins, client->folder, json_string(client->stamp));
 }
 
 static int survey_host(const Survey *s) {
         const InspectedHost *h = s->asked;
         ViewHost *host = view_host(s->view, h->address);
-        json_t *answer = NULL;
         int r;
 
-        if (!host || !host->facts.answer)
+        if (!host || !host_facts_known(&host->facts))
                 return 0;
         if (has_not_started(s->view, host) && !(s->flags & (SURVEY_NEW_NODES | SURVEY_WAITING_NODES)))
                 return 0;
 
-        view_survey_done(&host->survey);
-        r = ask_host(s, h, host, &answer, &host->survey.error);
+        survey_answer_done(&host->survey);
+        free(TAKE_PTR(host->survey_error));
+        r = ask_host(s, host, &host->survey, &host->survey_error);
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0) {
-                host->survey.error = host->survey.error ?: strdup(strerror(-r));
-                return host->survey.error ? 0 : -ENOMEM;
+                host->survey_error = host->survey_error ?: strdup(strerror(-r));
+                return host->survey_error ? 0 : -ENOMEM;
         }
 
-        remember_logins(h, answer);
-        return view_survey_read(answer, &host->survey);
+        remember_logins(h, &host->survey);
+        return 0;
 }
 
 static bool installer_cnf_is_current(const InspectedHosts *hosts, const View *v) {

@@ -32,7 +32,8 @@ void view_hosts_done(View *v) {
                 free(h->error);
                 free(h->admin.name);
                 free(h->admin_error);
-                view_survey_done(&h->survey);
+                survey_answer_done(&h->survey);
+                free(h->survey_error);
         }
         free(TAKE_PTR(v->hosts));
         v->n_hosts = 0;
@@ -61,7 +62,7 @@ ViewHost *view_this_host(const View *v) {
 const HostFacts *view_facts(const View *v, const char *address) {
         const ViewHost *h = view_host(v, address);
 
-        return h && json_is_object(h->facts.answer) ? &h->facts : NULL;
+        return h && host_facts_known(&h->facts) ? &h->facts : NULL;
 }
 
 const ViewHost *view_newest_backup(const View *v) {
@@ -206,7 +207,7 @@ static bool misses_peer(const ViewMember *m, const ViewMember *peer) {
 }
 
 /* Returns the result of the member's own try of that peer, or NULL if its host has made none. */
-static const ViewPeer *find_try(const View *v, const ViewMember *m, const ViewMember *peer) {
+static const PeerResult *find_try(const View *v, const ViewMember *m, const ViewMember *peer) {
         const ViewHost *h = view_host(v, m->address);
 
         for (size_t i = 0; h && i < h->survey.n_peers; i++)
@@ -218,7 +219,7 @@ static const ViewPeer *find_try(const View *v, const ViewMember *m, const ViewMe
 /* etcd's messages travel both ways if one of the two can connect. A try counts more than the metrics: etcd 3.5 may take
  * a connected peer for lost until it is restarted, and a lost one for connected as long as its own dial hangs. */
 static bool are_linked(const View *v, const ViewMember *a, const ViewMember *b) {
-        const ViewPeer *there = find_try(v, a, b), *back = find_try(v, b, a);
+        const PeerResult *there = find_try(v, a, b), *back = find_try(v, b, a);
 
         if (a == b || (there && !there->error) || (back && !back->error))
                 return true;

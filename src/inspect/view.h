@@ -7,6 +7,7 @@
 
 #include "etcd/etcd-client.h"
 #include "host-role.h"
+#include "protocol/cluster-status.h"
 #include "remote/host-client.h"
 
 #define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
@@ -83,48 +84,6 @@ typedef struct ViewCluster {
         char *data_error;      /* why it could not be */
 } ViewCluster;
 
-/* The strings of the next three are borrowed from ViewSurvey.answer; protocol/survey.h explains the members. */
-typedef struct ViewEndpoint {
-        const char *url, *error;
-        bool skipped, silent;
-        uint64_t cluster_id, member_id;
-} ViewEndpoint;
-
-typedef struct ViewClient {
-        const char *folder, *error, *login_error;
-        bool logged_in;
-        ViewEndpoint *endpoints;
-        size_t n_endpoints;
-} ViewClient;
-
-typedef struct ViewPeer {
-        const char *url, *error;
-        bool refused;
-        uint64_t rate; /* bytes a second; 0: not measured */
-} ViewPeer;
-
-typedef struct ViewSurvey {
-        json_t *answer; /* NULL: not asked, or `error` */
-        char *error;
-        const json_t *failures; /* the parts that could not be tried */
-        ViewClient *clients;
-        size_t n_clients;
-        ViewPeer *peers;
-        size_t n_peers;
-        bool listened;
-        struct {
-                const char *version, *error;
-        } etcd; /* the installed program */
-        struct {
-                const json_t *endpoints;
-                const char *error;
-        } package;
-        struct {
-                const json_t *nodes;
-                const char *error;
-        } cnf;
-} ViewSurvey;
-
 typedef struct ViewHost {
         char address[ADDRESS_MAX];
         bool this_host;
@@ -136,7 +95,8 @@ typedef struct ViewHost {
         int64_t clock_skew; /* microseconds that its clock is ahead of this host's */
         HostAdmin admin;    /* without a name: not asked, or `admin_error` */
         char *admin_error;
-        ViewSurvey survey;
+        SurveyAnswer survey; /* empty: not asked, or `survey_error` */
+        char *survey_error;
 } ViewHost;
 
 /* In a rehearsal the new nodes run as a cluster of their own, and stand in the view as learners. */
@@ -168,10 +128,6 @@ typedef struct View {
 void view_done(View *v);
 void view_hosts_done(View *v);
 void view_cluster_done(ViewCluster *c);
-void view_survey_done(ViewSurvey *s);
-
-/* Takes ownership of an answer of Survey, and reads it. Any content is safe. */
-int view_survey_read(json_t *answer, ViewSurvey *ret) _must_check_;
 
 #define FOREACH_VIEW_MEMBER(m, v)                                                                                      \
         for (ViewMember *m = (v)->cluster.members; m && m < (v)->cluster.members + (v)->cluster.n_members; m++)
@@ -226,6 +182,9 @@ bool view_has_voters_apart(const View *v);
 
 /* Returns a sentence for each alarm with the commands that clear it, or NULL. Caller frees. */
 char *view_explain_alarms(const View *v, bool by_address);
+
+/* The status borrows nothing from the view. */
+int view_cluster_status(const View *v, ClusterStatus *ret) _must_check_;
 
 /* Returns the cluster as dhetcd-json(5) has it; NULL on OOM. */
 json_t *view_cluster_to_json(const View *v);

@@ -2,146 +2,139 @@
 
 #include "host-facts.h"
 
-#include <stddef.h>
-#include <string.h>
+/* clang-format off */
+DEFINE_RECORD(PortFacts, port_facts,
+        FIELD(chain),
+        FIELD(anchor),
+        FIELD(trust));
 
-#include "basic/cleanup.h"
+DEFINE_RECORD(TlsFacts, tls_facts,
+        FIELD_RECORD(client, port_facts),
+        FIELD_RECORD(peer, port_facts));
 
-#define NAME_MAX_BYTES 64U
+DEFINE_RECORD(CertificateFacts, certificate_facts,
+        FIELD(file, .required = true),
+        FIELD(not_before_usec),
+        FIELD(not_after_usec, .absent = INT64_MAX));
 
-typedef enum Kind { TEXT, FLAG, NUMBER, ID, LIST } Kind;
+DEFINE_RECORD(DirectoryFacts, directory_facts,
+        FIELD(state),
+        FIELD(free_bytes, .absent = -1, .empty = EMPTY_NULL));
 
-#define FIELD(kind, member)                                                                                            \
-        { kind, #member, offsetof(HostFacts, member) }
+DEFINE_RECORD(JobFacts, job_facts,
+        FIELD(job, .required = true),
+        FIELD(state),
+        FIELD(text));
 
-static const struct {
-        Kind kind;
-        const char *path; /* "unit.job": that member of the object "unit" */
-        size_t offset;
-} fields[] = {
-        FIELD(TEXT, version),
-        FIELD(TEXT, hostname),
-        FIELD(TEXT, boot_id),
-        FIELD(NUMBER, time_usec),
-        FIELD(LIST, addresses),
-        FIELD(LIST, listening),
-        FIELD(LIST, obstacles),
-        FIELD(NUMBER, state_free_bytes),
-        FIELD(FLAG, state_with_data),
-        FIELD(TEXT, backup_directory.path),
-        FIELD(NUMBER, backup_directory.free_bytes),
-        FIELD(FLAG, backup_directory.with_data),
-        FIELD(TEXT, origin.job),
-        FIELD(TEXT, origin.kind),
-        FIELD(NUMBER, origin.usec),
-        FIELD(LIST, origin.left_out),
-        FIELD(TEXT, backup.job),
-        FIELD(NUMBER, backup.usec),
-        FIELD(FLAG, backup.proved),
-        FIELD(FLAG, backup.nightly),
-        FIELD(TEXT, lock.job),
-        FIELD(TEXT, lock.coordinator),
-        FIELD(LIST, vendor_scripts),
-        FIELD(TEXT, vendor_scripts_refused),
-        FIELD(TEXT, cluster_id),
-        FIELD(TEXT, package_digest),
-        FIELD(FLAG, has_config),
-        FIELD(TEXT, config_error),
-        FIELD(TEXT, config.name),
-        FIELD(TEXT, config.wal_dir),
-        FIELD(TEXT, config.initial_cluster),
-        FIELD(TEXT, config.initial_cluster_state),
-        FIELD(TEXT, config.initial_cluster_token),
-        FIELD(TEXT, config.initial_advertise_peer_urls),
-        FIELD(TEXT, config.advertise_client_urls),
-        FIELD(FLAG, config.strict_reconfig_check),
-        FIELD(FLAG, config.force_new_cluster),
-        FIELD(LIST, config.settings),
-        FIELD(LIST, config.all_settings),
-        FIELD(TEXT, config.settings_error),
-        FIELD(TEXT, authorities),
-        FIELD(LIST, tls),
-        FIELD(LIST, certificates),
-        FIELD(TEXT, data_directory.path),
-        FIELD(TEXT, data_directory.refused),
-        FIELD(TEXT, data_directory.state),
-        FIELD(TEXT, data_directory.link),
-        FIELD(NUMBER, data_directory.used_bytes),
-        FIELD(NUMBER, data_directory.free_bytes),
-        FIELD(LIST, data_directories),
-        FIELD(NUMBER, data_parent_free_bytes),
-        FIELD(TEXT, unit.load_state),
-        FIELD(TEXT, unit.active_state),
-        FIELD(TEXT, unit.sub_state),
-        FIELD(TEXT, unit.unit_file_state),
-        FIELD(TEXT, unit.invocation_id),
-        FIELD(TEXT, unit.program),
-        FIELD(FLAG, unit.job),
-        FIELD(NUMBER, unit.started_usec),
-        FIELD(NUMBER, unit.ready_usec),
-        FIELD(TEXT, proxy.exempt),
-        FIELD(LIST, journal),
-        FIELD(LIST, open_jobs),
-        FIELD(ID, etcd_uid),
-        FIELD(LIST, data_owners),
-        FIELD(ID, data_parent.uid),
-        FIELD(ID, data_parent.gid),
-        FIELD(LIST, root_client_lacks),
-        FIELD(LIST, authority_files),
-};
+DEFINE_RECORD(OwnerFacts, owner_facts,
+        FIELD(path, .required = true),
+        FIELD(uid, .absent = -1),
+        FIELD(gid, .absent = -1));
 
-/* The object that has the member, and its name in it. With `make` it is made where it is not there. */
-static json_t *parent_of(json_t *answer, const char **path, bool make) {
-        const char *dot = strchr(*path, '.');
-        char name[NAME_MAX_BYTES] = "";
-        json_t *parent;
+DEFINE_RECORD(HostFacts, host_facts,
+        FIELD(version),
+        FIELD(hostname, .empty = EMPTY_NULL),
+        FIELD(boot_id, .empty = EMPTY_NULL),
+        FIELD(time_usec),
+        FIELD(addresses),
+        FIELD(listening),
+        FIELD(obstacles),
+        FIELD(state_free_bytes),
+        FIELD(state_with_data),
+        FIELD(backup_directory.path),
+        FIELD(backup_directory.free_bytes, .empty = EMPTY_OMIT),
+        FIELD(backup_directory.with_data, .empty = EMPTY_OMIT),
+        FIELD(origin.job),
+        FIELD(origin.kind),
+        FIELD(origin.usec, .empty = EMPTY_OMIT),
+        FIELD(origin.left_out, .empty = EMPTY_OMIT),
+        FIELD(lock.job),
+        FIELD(lock.coordinator),
+        FIELD(vendor_scripts),
+        FIELD(vendor_scripts_refused),
+        FIELD(cluster_id, .empty = EMPTY_NULL),
+        FIELD(package_digest, .empty = EMPTY_NULL),
+        FIELD(has_config),
+        FIELD(config_error),
+        FIELD(config.name, .empty = EMPTY_NULL),
+        FIELD(config.wal_dir, .empty = EMPTY_NULL),
+        FIELD(config.initial_cluster, .empty = EMPTY_NULL),
+        FIELD(config.initial_cluster_state, .empty = EMPTY_NULL),
+        FIELD(config.initial_cluster_token, .empty = EMPTY_NULL),
+        FIELD(config.initial_advertise_peer_urls, .empty = EMPTY_NULL),
+        FIELD(config.advertise_client_urls, .empty = EMPTY_NULL),
+        FIELD(config.strict_reconfig_check),
+        FIELD(config.force_new_cluster),
+        FIELD(config.settings),
+        FIELD(config.all_settings, .empty = EMPTY_NULL),
+        FIELD(config.settings_error),
+        FIELD(authorities),
+        FIELD_RECORD(tls, tls_facts),
+        FIELD_LIST(certificates, certificate_facts),
+        FIELD(data_directory.path, .empty = EMPTY_NULL),
+        FIELD(data_directory.refused, .empty = EMPTY_NULL),
+        FIELD(data_directory.state),
+        FIELD(data_directory.link, .empty = EMPTY_NULL),
+        FIELD(data_directory.used_bytes),
+        FIELD(data_directory.free_bytes),
+        FIELD(data_directories),
+        FIELD(data_parent_free_bytes),
+        FIELD(unit.load_state),
+        FIELD(unit.active_state),
+        FIELD(unit.sub_state),
+        FIELD(unit.unit_file_state),
+        FIELD(unit.invocation_id),
+        FIELD(unit.program, .empty = EMPTY_NULL),
+        FIELD(unit.job),
+        FIELD(unit.started_usec),
+        FIELD(unit.ready_usec),
+        FIELD(unit.dependents, .empty = EMPTY_OMIT),
+        FIELD(proxy.exempt),
+        FIELD(journal, .empty = EMPTY_OMIT),
+        FIELD_LIST(open_jobs, job_facts, .empty = EMPTY_OMIT),
+        FIELD(backup.job, .empty = EMPTY_NULL),
+        FIELD(backup.usec),
+        FIELD(backup.proved),
+        FIELD(backup.nightly),
+        FIELD(etcd_uid, .absent = -1, .empty = EMPTY_NULL),
+        FIELD_LIST(data_owners, owner_facts, .empty = EMPTY_OMIT),
+        FIELD(data_parent.uid, .absent = -1, .empty = EMPTY_OMIT),
+        FIELD(data_parent.gid, .absent = -1, .empty = EMPTY_OMIT),
+        FIELD(root_client_lacks, .empty = EMPTY_OMIT),
+        FIELD_LIST(authority_files, certificate_facts, .empty = EMPTY_OMIT));
+/* clang-format on */
 
-        if (!dot)
-                return answer;
-        memcpy(name, *path, (size_t) (dot - *path));
-        *path = dot + 1;
-        parent = json_object_get(answer, name);
-        if (!parent && make) {
-                (void) json_object_set_new(answer, name, json_object());
-                parent = json_object_get(answer, name);
-        }
-        return parent;
+TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool) {
+        const json_t *json = pool_take_json(pool, tls_facts_write(from));
+        TlsFacts *copy = pool_calloc(pool, 1, sizeof(TlsFacts));
+
+        if (!copy || record_read(tls_facts_type(), json, pool, copy, NULL) < 0)
+                return NULL;
+        return copy;
 }
 
-void host_fact_set(json_t *answer, const char *path, json_t *value) {
-        json_t *parent = parent_of(answer, &path, /* make= */ true);
+int host_facts_copy(const HostFacts *from, HostFacts *to) {
+        _cleanup_json_ json_t *json = host_facts_write(from);
 
-        (void) json_object_set_new(parent, path, value ?: json_null());
+        if (!json)
+                return -ENOMEM;
+
+        host_facts_done(to);
+        return host_facts_read(json, to, NULL);
 }
 
-void host_facts_read(json_t *answer, HostFacts *ret) {
-        *ret = (HostFacts){ .answer = answer };
-        for (size_t i = 0; i < ELEMENTSOF(fields); i++) {
-                const char *name = fields[i].path;
-                const json_t *parent = parent_of(answer, &name, /* make= */ false), *v = json_object_get(parent, name);
-                void *member = (char *) ret + fields[i].offset;
-
-                switch (fields[i].kind) {
-                case TEXT:
-                        *(const char **) member = json_string_value(v);
-                        break;
-                case FLAG:
-                        *(bool *) member = json_is_true(v);
-                        break;
-                case NUMBER:
-                        *(int64_t *) member = json_integer_value(v);
-                        break;
-                case ID:
-                        *(int64_t *) member = json_is_integer(v) ? json_integer_value(v) : -1;
-                        break;
-                case LIST:
-                        *(const json_t **) member = v;
-                        break;
-                }
-        }
+bool host_facts_listens(const HostFacts *f, uint16_t port) {
+        for (size_t i = 0; i < json_array_size(f->listening); i++)
+                if (json_integer_value(json_array_get(f->listening, i)) == port)
+                        return true;
+        return false;
 }
 
-void host_facts_done(HostFacts *f) {
-        json_decref(f->answer);
-        *f = (HostFacts){};
+DirectoryFacts host_facts_directory(const HostFacts *f, const char *name) {
+        _cleanup_(pool_freep) Pool *unused = NULL;
+        DirectoryFacts entry;
+
+        if (record_read(directory_facts_type(), json_object_get(f->data_directories, name), &unused, &entry, NULL) < 0)
+                return (DirectoryFacts){ .free_bytes = -1 };
+        return entry;
 }

@@ -2,32 +2,70 @@
 #pragma once
 
 /* What a host reports of itself, as Describe and Examine of org.dhetcd1.Host answer: no secrets, and nothing is changed
- * for it. The names on the bus are those of the members: dhetcd-host writes each with FACT(), and host_facts_read()
- * reads them. What could not be found out is NULL, false or 0; an ID is -1 then. */
+ * for it. What could not be found out is NULL, false or 0; an ID is -1 then. */
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "basic/json-util.h"
+#include "basic/record.h"
+
+/* The certificates of one port of a member, as PEM. */
+typedef struct PortFacts {
+        const char *chain;  /* cert-file; "" with auto-tls, or if it cannot be read */
+        const char *anchor; /* a CA that verifies the chain, or "" */
+        const char *trust;  /* trusted-ca-file; NULL: config.yaml names none */
+} PortFacts;
+DECLARE_RECORD_PART(PortFacts, port_facts);
+
+typedef struct TlsFacts {
+        Pool *pool;
+        PortFacts client, peer;
+} TlsFacts;
+DECLARE_RECORD(TlsFacts, tls_facts);
+
+TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool); /* NULL on OOM */
+
+typedef struct CertificateFacts {
+        const char *file;
+        int64_t not_before_usec, not_after_usec;
+} CertificateFacts;
+DECLARE_RECORD_PART(CertificateFacts, certificate_facts);
+
+typedef struct DirectoryFacts {
+        const char *state;  /* "absent", "empty", "in-use" */
+        int64_t free_bytes; /* -1: unknown */
+} DirectoryFacts;
+DECLARE_RECORD_PART(DirectoryFacts, directory_facts);
+
+typedef struct JobFacts {
+        const char *job, *state, *text;
+} JobFacts;
+DECLARE_RECORD_PART(JobFacts, job_facts);
+
+typedef struct OwnerFacts {
+        const char *path; /* below the data directory */
+        int64_t uid, gid;
+} OwnerFacts;
+DECLARE_RECORD_PART(OwnerFacts, owner_facts);
 
 typedef struct HostFacts {
-        json_t *answer; /* owned; all that follows is borrowed from it. NULL: not asked, or no answer */
+        Pool *pool;
 
         const char *version, *hostname, *boot_id;
-        int64_t time_usec;       /* its clock; CLOCK_REALTIME */
-        const json_t *addresses; /* an array of strings, as are all of which nothing else is said */
+        int64_t time_usec; /* its clock; CLOCK_REALTIME */
+        char *const *addresses;
         const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
-        const json_t *obstacles; /* why a job could not change this host's files */
+        char *const *obstacles;  /* why a job could not change this host's files */
         int64_t state_free_bytes;
         struct { /* where [backup] Directory= is set; else NULL */
                 const char *path;
                 int64_t free_bytes;
                 bool with_data;
         } backup_directory;
-        struct { /* the newest rescue or restore of this host's member; disk/backup/backup-store.h */
+        struct { /* the newest rescue or restore of this host's member; disk/origin.h */
                 const char *job, *kind;
                 int64_t usec;
-                const json_t *left_out;
+                char *const *left_out;
         } origin;
         bool state_with_data; /* dhetcd's state is on the file system of etcd's data */
         struct {
@@ -52,9 +90,10 @@ typedef struct HostFacts {
                 const json_t *all_settings;
                 const char *settings_error; /* why that is missing, or why a file that it names cannot be read */
         } config;
-        const char *authorities;    /* PEM of all CA certificates that it trusts, peer's and client's */
-        const json_t *tls;          /* the member's own certificates: deephaven/tls/member-tls.h; NULL of dhetcd 1.0 */
-        const json_t *certificates; /* [ { "file": s, "not_before_usec": int, "not_after_usec": int } ] */
+        const char *authorities; /* PEM of all CA certificates that it trusts, peer's and client's */
+        const TlsFacts *tls;     /* NULL without config.yaml, and from dhetcd 1.0 */
+        const CertificateFacts *certificates;
+        size_t n_certificates;
 
         struct {
                 const char *path;    /* NULL: config.yaml names none */
@@ -63,7 +102,7 @@ typedef struct HostFacts {
                 const char *link;    /* a symbolic link in it, by its path below it; NULL: there is none */
                 int64_t used_bytes, free_bytes;
         } data_directory;
-        const json_t *data_directories; /* { NAME: {"state", "free_bytes"} } of all below /var/lib/etcd/dh */
+        const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
         int64_t data_parent_free_bytes; /* of /var/lib/etcd/dh itself */
 
         struct { /* dh-etcd, in systemd's words */
@@ -71,34 +110,43 @@ typedef struct HostFacts {
                 const char *program;              /* that it starts */
                 bool job;                         /* one is queued, or under way */
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
+                char *const *dependents;          /* the active units that systemd stops with it */
         } unit;
         struct {
                 const char *exempt; /* HTTPS_PROXY is set for dh-etcd, and NO_PROXY is this; NULL: it is not set */
         } proxy;
 
         /* Of Examine alone. */
-        const json_t *journal;   /* the newest lines of dh-etcd, of a day at most */
-        const json_t *open_jobs; /* [ { "job", "state", "text" } ]: of this host, that have not ended everywhere */
-        struct {                 /* the newest good one of this host */
+        char *const *journal;      /* the newest lines of dh-etcd, of a day at most */
+        const JobFacts *open_jobs; /* of this host, that have not ended everywhere */
+        size_t n_open_jobs;
+        struct { /* the newest good one of this host */
                 const char *job;
                 int64_t usec;
                 bool proved;
                 bool nightly; /* dhetcd-backup.timer is enabled */
         } backup;
         int64_t etcd_uid;
-        const json_t *data_owners; /* [ { "path": below the data directory, "uid", "gid" } ]: one entry of each owner */
+        OwnerFacts *data_owners; /* one entry of each owner */
+        size_t n_data_owners;
         struct {
                 int64_t uid, gid; /* of /var/lib/etcd/dh */
         } data_parent;
-        const json_t *root_client_lacks; /* of endpoints, user, password */
-        const json_t *authority_files;   /* as certificates */
+        char *const *root_client_lacks; /* of endpoints, user, password */
+        const CertificateFacts *authority_files;
+        size_t n_authority_files;
 } HostFacts;
+DECLARE_RECORD(HostFacts, host_facts);
 
-/* Takes ownership of the answer and reads the facts from it. They are usable whatever it contains. */
-void host_facts_read(json_t *answer, HostFacts *ret);
-void host_facts_done(HostFacts *f);
+/* Returns false if the host was not asked, or gave no answer. */
+static inline bool host_facts_known(const HostFacts *f) {
+        return f->pool;
+}
 
-/* Sets one fact of an answer; takes `value`, NULL is null. The compiler checks the name. */
-#define FACT(answer, member, value)                                                                                    \
-        ((void) sizeof(((const HostFacts *) NULL)->member), host_fact_set(answer, #member, value))
-void host_fact_set(json_t *answer, const char *path, json_t *value);
+/* Replaces `to` with a copy. */
+int host_facts_copy(const HostFacts *from, HostFacts *to) _must_check_;
+
+bool host_facts_listens(const HostFacts *f, uint16_t port);
+
+/* Returns an entry of data_directories. Its state is NULL if there is none. */
+DirectoryFacts host_facts_directory(const HostFacts *f, const char *name);

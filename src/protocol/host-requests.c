@@ -44,9 +44,9 @@ DEFINE_RECORD(TryConnectRequest, try_connect_request,
         FIELD(urls));
 
 DEFINE_RECORD(SurveyRequest, survey_request,
-        FIELD(peers),
-        FIELD(listen),
-        FIELD(clients),
+        FIELD_LIST(peers, survey_peer, .empty = EMPTY_OMIT),
+        FIELD_RECORD(listen, survey_listener),
+        FIELD_RECORD(clients, survey_folders),
         FIELD(configure),
         FIELD(etcd),
         FIELD(etcd_user),
@@ -58,19 +58,19 @@ DEFINE_RECORD(SetTimerRequest, set_timer_request,
         FIELD(schedule));
 
 DEFINE_RECORD(GenerateRequest, generate_request,
-        FIELD(membership, .flat = true),
+        FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(servers),
         FIELD(cluster_id));
 
 DEFINE_RECORD(UnpackRequest, unpack_request,
-        FIELD(membership, .flat = true),
+        FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(number),
         FIELD(values),
         FIELD(settings),
         FIELD(rehearsal, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(ConfigureRequest, configure_request,
-        FIELD(membership, .flat = true),
+        FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(check, .empty = EMPTY_OMIT),
         FIELD(made),
         FIELD(values),
@@ -97,7 +97,7 @@ DEFINE_RECORD(DefragmentRequest, defragment_request,
         FIELD(check, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(RenewRequest, renew_request,
-        FIELD(membership, .flat = true),
+        FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(phase),
         FIELD(number));
 
@@ -153,8 +153,7 @@ static int read_arguments(const RecordType *type, const json_t *json, Pool **poo
 
                 if (json_integer_value(value) < 0)
                         return fail(reterr, -EBADMSG, "\"%s\" is negative", f->member);
-                if (f->type == FIELD_TYPE_JSON && value && !json_is_null(value) && !json_is_object(value) &&
-                    type != survey_request_type())
+                if (f->type == FIELD_TYPE_JSON && value && !json_is_null(value) && !json_is_object(value))
                         return fail(reterr, -EBADMSG, "\"%s\" is not an object", f->member);
         }
         return 0;

@@ -6,14 +6,15 @@
  *
  * Every request also has the members of a HostCall. An argument that is absent is NULL, false or 0.
  *
- * A `membership` says who is in the cluster, as deephaven/clients/membership.h describes. Its members stand beside the
- * request's own, so the reader sets it to the whole request. */
+ * A `membership` is never NULL in a request that was read. */
 
 #include <stdbool.h>
 #include <stdint.h>
 
 #include "basic/json-util.h"
 #include "host-answers.h"
+#include "membership-record.h"
+#include "survey.h"
 
 typedef struct HostCall {
         const char *job, *step;
@@ -77,12 +78,16 @@ typedef struct TryConnectRequest {
         char *const *urls;
 } TryConnectRequest;
 
-/* protocol/survey.h describes each argument, with its part of the answer. */
+/* Each argument is optional, and asks for the member of a SurveyAnswer with the same name. */
 typedef struct SurveyRequest {
         Pool *pool;
-        const json_t *peers, *listen, *clients;
-        const json_t *configure; /* a ConfigureRequest as JSON */
-        const char *etcd, *etcd_user;
+        SurveyPeer *peers;
+        size_t n_peers;
+        const SurveyListener *listen;
+        const SurveyFolders *clients;
+        const json_t *configure; /* a ConfigureRequest, from which the method derives clients.future */
+        const char *etcd;        /* the path of the program */
+        const char *etcd_user;   /* who tries the peers by TLS; the method takes it from etcd's unit. NULL: etcd */
         bool package, cnf;
 } SurveyRequest;
 
@@ -100,7 +105,7 @@ typedef struct GenerateRequest {
         Pool *pool;
         char *const *servers; /* addresses, in the order of the node numbers */
         const char *cluster_id;
-        const json_t *membership;
+        const MembershipRecord *membership;
 } GenerateRequest;
 
 /* Runs config_packager.sh on copies with the delivered package, and replaces the host's files by the result. */
@@ -110,7 +115,7 @@ typedef struct UnpackRequest {
         const json_t *values;   /* of config.yaml: { KEY: s } */
         const json_t *settings; /* a member's answer to Settings */
         bool rehearsal;         /* the live client folders stay, and their future content is kept aside */
-        const json_t *membership;
+        const MembershipRecord *membership;
 } UnpackRequest;
 
 /* Edits the files of a host that has a configuration. */
@@ -124,10 +129,10 @@ typedef struct ConfigureRequest {
         const char *client_trust; /* the same for client certificates */
         const char *trust;        /* of dhetcd 1.0: for both */
 
-        const json_t *membership; /* the client folders and the package follow it */
-        char *const *clients;     /* the members' addresses, if a delivered package replaces the host's own */
-        const char *without;      /* the address of the member that is removed */
-        bool renew;               /* the host was not in the cluster, so its endpoints may have missed earlier jobs */
+        const MembershipRecord *membership; /* the client folders and the package follow it */
+        char *const *clients;               /* the members' addresses, if a delivered package replaces the host's own */
+        const char *without;                /* the address of the member that is removed */
+        bool renew; /* the host was not in the cluster, so its endpoints may have missed earlier jobs */
 
         const json_t *passwords; /* after a restore: { FOLDER: { "user", "password" } } */
         struct {
@@ -163,7 +168,7 @@ typedef struct RenewRequest {
         Pool *pool;
         const char *phase;
         const char *number; /* of the member in the delivered package; NULL on a host without a member */
-        const json_t *membership;
+        const MembershipRecord *membership;
 } RenewRequest;
 
 /* Each action may be repeated:

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # What programs tell each other, and what they store.
 protocol_sources = files(
+  'cluster-status.c',
+  'finding.c',
   'forecast.c',
   'host-answers.c',
   'host-facts.c',
@@ -8,8 +10,10 @@ protocol_sources = files(
   'job-kind.c',
   'job-notes.c',
   'job-record.c',
+  'membership-record.c',
   'method-files.c',
   'roster.c',
+  'survey.c',
 )
 protocol_needs = [basic]
 protocol = declare_dependency(

@@ -1,34 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Survey of org.dhetcd1.Host: what a host can reach, and what its vendor's files say. Nothing is changed. Each member
- * of the request is optional, and asks for the member of the answer with the same name.
- *
- * "peers": [ { "url", "tls": b, "listener": b } ]  →  [ { "url", "error": s|null, "refused": b } ]
- *      With "tls" the member there is asked with this member's peer certificate. Otherwise full-sized packets are sent
- *      over plain TCP; with "listener" a refused connection is tried again, since the listener may be starting.
- *      An entry with "trust" (PEM) is verified by these certificates too. One with "measure": true sends to the
- *      listener for up to a second, and is answered with "rate" in bytes a second.
- *      TLS is tried as "etcd_user", which the method fills in from User= of etcd's unit; without it as etcd.
- * "listen": { "address", "connections": n }  →  b
- *      Accepts connections on both ports of etcd, until so many have ended or SURVEY_LISTEN_USEC have passed.
- * "clients": { "skip": [ADDRESS], "login": b, "future": { FOLDER: { "endpoints": s, "cacert": s } },
- *              "logins": { FOLDER: stamp } }
- *      →  [ { "folder", "error": s|null, "logged_in": b, "login_error": s|null, "stamp": s,
- *             "endpoints": [ { "url", "skipped": b, "error": s|null, "silent": b, "cluster_id", "member_id" } ] } ]
- *      Each client folder is tried as its owner. "future" replaces the content of files; the method fills it in from
- *      "configure", a request of Configure. The IDs are hexadecimal, and missing if etcd does not tell them.
- *      The stamp changes with the files user and password. A folder whose stamp is in "logins" counts as logged in.
- *      "scratch": { "addresses": [ADDRESS], "port": n } are the nodes of a rehearsal. They are tried at that port, get
- *      no login, and their IDs are not told.
- * "etcd": PATH  →  { "version" } or { "error" }
- * "package": true  →  null where there is none, { "endpoints": [URL] } of its client folders, or { "error" }
- * "cnf": true  →  null where there is none, { "nodes": [ { "host", "addresses": [ADDRESS] } ] } of its etcd nodes, or
- *      { "error" }
- *
- * The answer also has "failures": [s], the parts that could not be tried. */
+/* Survey of org.dhetcd1.Host: what a host can reach, and what its vendor's files say. Nothing is changed. */
 
-#include "basic/string-util.h"
+#include "basic/record.h"
 
 #define SURVEY_TRY_USEC (5 * USEC_PER_SEC) /* one connection, or one login */
 #define SURVEY_LISTEN_USEC (7 * USEC_PER_SEC)
@@ -37,3 +12,91 @@
 #define SURVEY_ENDPOINTS_MAX 16U /* of a folder */
 #define SURVEY_PEERS_MAX 64U
 #define SURVEY_ANSWER_SIZE_MAX (512U * 1024U)
+
+/* ---- the parts of a SurveyRequest ---- */
+
+typedef struct SurveyPeer {
+        const char *url;
+        bool tls; /* it is asked with this member's peer certificate; else full-sized packets are sent over TCP */
+        const char *trust; /* PEM: these certificates verify it too */
+        bool listener;     /* a refused connection is tried again, since the listener may be starting */
+        bool measure;      /* data is sent to the listener for up to a second */
+} SurveyPeer;
+DECLARE_RECORD_PART(SurveyPeer, survey_peer);
+
+/* Accepts connections on both ports of etcd, until so many have ended or SURVEY_LISTEN_USEC have passed. */
+typedef struct SurveyListener {
+        const char *address;
+        int connections;
+} SurveyListener;
+DECLARE_RECORD_PART(SurveyListener, survey_listener);
+
+/* Each client folder is tried as its owner. */
+typedef struct SurveyFolders {
+        char *const *skip; /* addresses that are not tried */
+        bool login;
+        const json_t *logins; /* { FOLDER: stamp }: a folder that still has this stamp counts as logged in */
+        struct {              /* the nodes of a rehearsal, which get no login, and whose IDs are not told */
+                char *const *addresses;
+                unsigned port; /* 0: the usual one */
+        } scratch;
+        const json_t *future; /* { FOLDER: { FILE: s } } replaces the content of files; the method sets it */
+        char *const *names;   /* within dhetcd-survey: the folders of one owner */
+} SurveyFolders;
+DECLARE_RECORD_PART(SurveyFolders, survey_folders);
+
+/* ---- the answer ---- */
+
+typedef struct PeerResult {
+        const char *url, *error;
+        bool refused;
+        uint64_t rate; /* bytes a second; 0: not measured */
+} PeerResult;
+DECLARE_RECORD_PART(PeerResult, peer_result);
+
+typedef struct EndpointResult {
+        const char *url, *error;
+        bool skipped, silent;
+        const char *cluster_id, *member_id; /* hexadecimal; NULL if etcd does not tell them */
+} EndpointResult;
+DECLARE_RECORD_PART(EndpointResult, endpoint_result);
+
+typedef struct ClientResult {
+        const char *folder, *error;
+        bool logged_in;
+        const char *login_error;
+        const char *stamp; /* it changes with the files user and password */
+        EndpointResult *endpoints;
+        size_t n_endpoints;
+} ClientResult;
+DECLARE_RECORD_PART(ClientResult, client_result);
+
+typedef struct CnfEtcdNode {
+        const char *host;
+        char *const *addresses;
+} CnfEtcdNode;
+DECLARE_RECORD_PART(CnfEtcdNode, cnf_etcd_node);
+
+typedef struct SurveyAnswer {
+        Pool *pool;
+        char *const *failures; /* the parts that could not be tried */
+        PeerResult *peers;
+        size_t n_peers;
+        ClientResult *clients;
+        size_t n_clients;
+        bool listened;
+        struct {
+                const char *version, *error;
+        } etcd;
+        struct {
+                char *const *endpoints; /* of its client folders; NULL without a package */
+                const char *error;
+        } package;
+        CnfEtcdNode *cnf_nodes; /* NULL without a cluster.cnf */
+        size_t n_cnf_nodes;
+        const char *cnf_error;
+} SurveyAnswer;
+DECLARE_RECORD(SurveyAnswer, survey_answer);
+
+/* Cuts the lists of another host's answer to the limits above. */
+void survey_answer_limit(SurveyAnswer *answer);

@@ -62,16 +62,11 @@ static int copy_list(const HostClient *h, const char *method, char *const *list,
 /* ---- inspecting ---- */
 
 int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
-        json_t *answer = NULL;
-        int r = host_client_call(h, HOST_METHOD(Describe), json_object(), timeout, &answer, reterr);
-
-        if (r >= 0)
-                host_facts_read(answer, ret);
-        return r;
+        return ask(h, HOST_METHOD(Describe), json_object(), timeout, host_facts_type(), ret, reterr);
 }
 
-int host_examine(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(Examine), json_object(), timeout, ret, reterr);
+int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
+        return ask(h, HOST_METHOD(Examine), json_object(), timeout, host_facts_type(), ret, reterr);
 }
 
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) {
@@ -89,9 +84,16 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
         return ret->name ? 0 : -ENOMEM;
 }
 
-int host_survey(HostClient *h, const char *job, const SurveyRequest *request, json_t **ret, char **reterr) {
-        return host_client_call(h, HOST_METHOD(Survey), for_job(job, NULL, survey_request_write(request)),
-                                SURVEY_USEC + PROCESS_GRACE, ret, reterr);
+int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret, char **reterr) {
+        int r;
+
+        r = ask(h, HOST_METHOD(Survey), for_job(job, NULL, survey_request_write(request)), SURVEY_USEC + PROCESS_GRACE,
+                survey_answer_type(), ret, reterr);
+        if (r < 0)
+                return r;
+
+        survey_answer_limit(ret);
+        return 0;
 }
 
 int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, char **reterr) {

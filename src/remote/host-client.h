@@ -56,10 +56,9 @@ int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_ch
 
 /* Each call is the method of that name. host-requests.h has the arguments, and host-answers.h the answers. */
 
-/* Describe(), Examine() → the host's facts. The second also has what only a doctor asks for, and leaves it to the
- * caller to read the answer. */
+/* Describe(), Examine() → the host's facts. The second also has what only a doctor asks for. */
 int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) _must_check_;
-int host_examine(HostClient *h, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
+int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) _must_check_;
 
 /* AdminUser() → DH_ADMIN_USER as dh_users sets it, sourced in a transient unit. */
 typedef struct HostAdmin {
@@ -99,7 +98,8 @@ int host_undo(HostClient *h, const char *job, uint64_t timeout, char **reterr) _
 /* Survey(…): what the host can reach, as protocol/survey.h has it. `job` may be NULL.
  * TryConnect(urls) → results is for callers with dhetcd 1.0: for each https://ADDRESS:PORT "connected", "refused", or
  * why it cannot be reached. */
-int host_survey(HostClient *h, const char *job, const SurveyRequest *request, json_t **ret, char **reterr) _must_check_;
+int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret,
+                char **reterr) _must_check_;
 
 /* Compare(job, step) → differences: what differs now: files, unit active and enabled state, presence ("absent",
  * "empty", "in-use"), owner and mode of the data directory and of its parent. *ret NULL when all is as it was. */

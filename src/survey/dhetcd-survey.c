@@ -21,12 +21,6 @@
 
 static const Account nobody = { 65534, 65534 };
 
-static int add_failure(json_t *answer, const char *what, int error, const char *why) {
-        json_t *text = json_sprintf("%s: %s", what, error_text(why, error));
-
-        return json_array_append_new(json_object_get(answer, "failures"), text) < 0 ? -ENOMEM : 0;
-}
-
 /* A folder counts as its owner's; one of root's as that of the owner of its endpoints. Fails without that file. */
 static int find_owner(const char *folder, Account *ret) {
         _cleanup_free_ char *endpoints = format("%s/endpoints", folder);
@@ -49,8 +43,37 @@ static int find_owner(const char *folder, Account *ret) {
         return 0;
 }
 
-/* Sorts the client folders by owner: { UID: { "uid", "gid", "folders": [NAME] } }. */
-static int list_folders(json_t *owners, char **reterr) {
+typedef struct Owner {
+        Account account;
+        char **folders;
+} Owner;
+
+typedef struct Owners {
+        Owner items[SURVEY_FOLDERS_MAX];
+        size_t n;
+} Owners;
+
+static void owners_done(Owners *owners) {
+        for (size_t i = 0; i < owners->n; i++)
+                strv_free(owners->items[i].folders);
+}
+
+static int add_folder(Owners *owners, Account account, const char *name) {
+        _cleanup_json_ json_t *text = json_string(name);
+        size_t i = 0;
+
+        if (!text) /* no etcd user has a name that is not UTF-8 */
+                return 0;
+
+        while (i < owners->n && owners->items[i].account.uid != account.uid)
+                i++;
+        if (i == owners->n)
+                owners->items[owners->n++].account = account;
+        return strv_append(&owners->items[i].folders, name);
+}
+
+/* Sorts the client folders by owner. */
+static int list_folders(Owners *owners, char **reterr) {
         _cleanup_close_ int fd = open(DH_CLIENT_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
         size_t n = 0;
@@ -66,8 +89,6 @@ static int list_folders(json_t *owners, char **reterr) {
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format("%s/%s", DH_CLIENT_DIR, *name);
                 Account owner;
-                json_t *entry;
-                char uid[16];
 
                 if (!path)
                         return -ENOMEM;
@@ -76,52 +97,37 @@ static int list_folders(json_t *owners, char **reterr) {
                 if (++n > SURVEY_FOLDERS_MAX)
                         return fail(reterr, -E2BIG, "only the first %u folders are tested", SURVEY_FOLDERS_MAX);
 
-                (void) snprintf(uid, sizeof(uid), "%u", (unsigned) owner.uid);
-                if (!json_object_get(owners, uid))
-                        (void) json_object_set_new(owners, uid,
-                                                   json_pack("{sI sI s[]}", "uid", (json_int_t) owner.uid, "gid",
-                                                             (json_int_t) owner.gid, "folders"));
-                entry = json_object_get(owners, uid);
-                if (!entry)
-                        return -ENOMEM;
-
-                /* No etcd user has a name that is not UTF-8, so such a folder is passed over. */
-                (void) json_array_append_new(json_object_get(entry, "folders"), json_string(*name));
-        }
-        return 0;
-}
-
-static int start_clients(Tasks *tasks, const json_t *clients, json_t *answer) {
-        _cleanup_json_ json_t *owners = json_object(), *request = json_deep_copy(clients);
-        _cleanup_free_ char *why = NULL;
-        const char *uid;
-        json_t *owner;
-        int r;
-
-        if (!owners || !request)
-                return -ENOMEM;
-
-        r = list_folders(owners, &why);
-        if (r < 0 && add_failure(answer, "the client folders", r, why) < 0)
-                return -ENOMEM;
-
-        json_object_foreach (owners, uid, owner) {
-                Account account = { (uid_t) json_get_integer(owner, "uid", nobody.uid),
-                                    (gid_t) json_get_integer(owner, "gid", nobody.gid) };
-
-                if (json_object_set(request, "folders", json_object_get(owner, "folders")) < 0)
-                        return -ENOMEM;
-
-                r = tasks_start(tasks, "the client folders", account, survey_clients, request);
+                r = add_folder(owners, owner, *name);
                 if (r < 0)
                         return r;
         }
         return 0;
 }
 
-static bool has_peers(const json_t *peers, bool tls) {
-        for (size_t i = 0; i < json_array_size(peers); i++)
-                if (json_is_true(json_object_get(json_array_get(peers, i), "tls")) == tls)
+static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
+        _cleanup_(owners_done) Owners owners = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = list_folders(&owners, &why);
+        if (r < 0 && answer_add_failure(answer, "the client folders", r, why) < 0)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < owners.n; i++) {
+                SurveyFolders clients = *request->clients;
+
+                clients.names = owners.items[i].folders;
+                r = tasks_start(tasks, "the client folders", owners.items[i].account, survey_clients,
+                                &(SurveyRequest){ .clients = &clients });
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static bool has_peers(const SurveyRequest *request, bool tls) {
+        FOREACH_ITEM (peer, request, peers)
+                if (peer->tls == tls)
                         return true;
         return false;
 }
@@ -133,27 +139,27 @@ static const struct passwd *find_user(const char *user) {
         return getpwnam(user);
 }
 
-static int start_peers(Tasks *tasks, const json_t *peers, const char *user, json_t *answer) {
+static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
         const struct passwd *etcd;
         int r;
 
-        if (json_array_size(peers) > SURVEY_PEERS_MAX)
-                return add_failure(answer, "the peer ports", -E2BIG, "there are too many");
+        if (request->n_peers > SURVEY_PEERS_MAX)
+                return answer_add_failure(answer, "the peer ports", -E2BIG, "there are too many");
 
-        if (has_peers(peers, /* tls= */ false)) {
-                r = tasks_start(tasks, "the ports of the new nodes", nobody, survey_peers_by_tcp, peers);
+        if (has_peers(request, /* tls= */ false)) {
+                r = tasks_start(tasks, "the ports of the new nodes", nobody, survey_peers_by_tcp, request);
                 if (r < 0)
                         return r;
         }
-        if (!has_peers(peers, /* tls= */ true))
+        if (!has_peers(request, /* tls= */ true))
                 return 0;
 
-        etcd = find_user(user);
+        etcd = find_user(request->etcd_user ?: "etcd");
         if (!etcd)
-                return add_failure(answer, "the peer ports", -ESRCH, "the user that etcd runs as was not found");
+                return answer_add_failure(answer, "the peer ports", -ESRCH, "the user that etcd runs as was not found");
 
         return tasks_start(tasks, "the peer ports", (Account){ etcd->pw_uid, etcd->pw_gid }, survey_peers_by_tls,
-                           peers);
+                           request);
 }
 
 static int start_reading(Tasks *tasks, const char *path, TaskFunction run, json_t *answer) {
@@ -164,39 +170,31 @@ static int start_reading(Tasks *tasks, const char *path, TaskFunction run, json_
         if (r == -ENOENT)
                 return 0;
         if (r < 0)
-                return add_failure(answer, path, r, NULL);
+                return answer_add_failure(answer, path, r, NULL);
 
         return tasks_start(tasks, path, owner, run, NULL);
-}
-
-static int start_version(Tasks *tasks, const char *program) {
-        _cleanup_json_ json_t *path = json_string(program);
-
-        if (!path)
-                return -ENOMEM;
-        return tasks_start(tasks, "etcd's version", nobody, survey_etcd_version, path);
 }
 
 static int start_all(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
         int r;
 
         if (request->listen) {
-                r = tasks_start(tasks, "the listener", nobody, survey_listen, request->listen);
+                r = tasks_start(tasks, "the listener", nobody, survey_listen, request);
                 if (r < 0)
                         return r;
         }
 
-        r = start_peers(tasks, request->peers, request->etcd_user ?: "etcd", answer);
+        r = start_peers(tasks, request, answer);
         if (r < 0)
                 return r;
 
         if (request->clients) {
-                r = start_clients(tasks, request->clients, answer);
+                r = start_clients(tasks, request, answer);
                 if (r < 0)
                         return r;
         }
         if (request->etcd) {
-                r = start_version(tasks, request->etcd);
+                r = tasks_start(tasks, "etcd's version", nobody, survey_etcd_version, request);
                 if (r < 0)
                         return r;
         }
@@ -240,7 +238,7 @@ static int answer_request(FILE *in, FILE *out) {
                 return -EBADMSG;
         }
 
-        answer = json_pack("{s[] s[] s[]}", "failures", "peers", "clients");
+        answer = survey_answer_write(&(SurveyAnswer){});
         r = answer ? survey(&request, answer) : -ENOMEM;
         if (r < 0) {
                 fprintf(stderr, "The survey failed: %s\n", strerror(-r));

@@ -8,6 +8,7 @@
 
 #include "basic/error.h"
 #include "basic/names.h"
+#include "basic/threads.h"
 #include "client-folder.h"
 #include "deephaven/clients/membership.h"
 #include "parts.h"
@@ -123,19 +124,19 @@ static void try_endpoint(void *item) {
                 try->cluster_id = members->cluster_id;
 }
 
-static bool is_skipped(const json_t *input, const char *url) {
+static bool is_skipped(const SurveyFolders *input, const char *url) {
         char address[ADDRESS_MAX];
         uint16_t port;
 
-        return address_from_url(url, address, &port) >= 0 && json_has_string(json_object_get(input, "skip"), address);
+        return address_from_url(url, address, &port) >= 0 && strv_contains(input->skip, address);
 }
 
-static int find_scratch_url(const json_t *scratch, Try *try) {
-        uint16_t port, scratch_port = (uint16_t) json_get_integer(scratch, "port", DH_ETCD_CLIENT_PORT);
+static int find_scratch_url(const SurveyFolders *input, Try *try) {
+        uint16_t port, scratch_port = (uint16_t) (input->scratch.port ?: DH_ETCD_CLIENT_PORT);
         char host[HOST_MAX], address[ADDRESS_MAX];
 
-        if (!scratch || host_from_url(try->url, host, &port) < 0 || !name_has_one_address(host, address) ||
-            !json_has_string(json_object_get(scratch, "addresses"), address))
+        if (!input->scratch.addresses || host_from_url(try->url, host, &port) < 0 ||
+            !name_has_one_address(host, address) || !strv_contains(input->scratch.addresses, address))
                 return 0;
 
         try->may_be_closed = scratch_port != DH_ETCD_CLIENT_PORT && address_is_local(address) == 0;
@@ -143,7 +144,7 @@ static int find_scratch_url(const json_t *scratch, Try *try) {
         return try->scratch_url ? 0 : -ENOMEM;
 }
 
-static int plan_tries(Folders *folders, Folder *folder, const json_t *input, char **reterr) {
+static int plan_tries(Folders *folders, Folder *folder, const SurveyFolders *input, char **reterr) {
         for (const Folder *other = folders->items; other < folder; other++)
                 if (other->files && client_folder_connects_alike(other->files, folder->files)) {
                         folder->tries = other->tries;
@@ -159,13 +160,11 @@ static int plan_tries(Folders *folders, Folder *folder, const json_t *input, cha
                 if (is_skipped(input, *url))
                         continue;
 
-                r = find_scratch_url(json_object_get(input, "scratch"), try);
+                r = find_scratch_url(input, try);
                 if (r < 0)
                         return r;
 
-                r = client_folder_open(folder->files,
-                                       json_is_true(json_object_get(input, "login")) && !try->scratch_url, &try->client,
-                                       reterr);
+                r = client_folder_open(folder->files, input->login && !try->scratch_url, &try->client, reterr);
                 if (r < 0)
                         return r;
         }
@@ -228,39 +227,46 @@ static int try_logins(Folders *folders, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return run_in_threads(try_login, folders->items, folders->n, sizeof(Folder));
+        run_in_parallel(try_login, folders->items, folders->n, sizeof(Folder));
+        return 0;
 }
 
 /* ---- the answer ---- */
 
-static json_t *id_to_json(uint64_t id) {
-        return id != 0 ? json_sprintf("%" PRIx64, id) : NULL;
-}
-
-static json_t *folder_to_json(const Folder *folder) {
-        _cleanup_json_ json_t *endpoints = json_array();
+static int describe_folder(const Folder *folder, SurveyAnswer *answer, ClientResult *ret) {
         const Folder *login = folder->login ?: folder;
+        size_t n = folder->files ? strv_length(folder->files->endpoints) : 0;
 
-        for (size_t i = 0; folder->files && folder->files->endpoints[i]; i++) {
+        *ret = (ClientResult){
+                .folder = folder->name,
+                .error = error_line(answer, folder->error, folder->why),
+                .logged_in = login->logged_in,
+                .login_error = error_line(answer, login->login_error, login->login_why),
+                .stamp = pool_strdup(&answer->pool, folder->stamp),
+                .endpoints = pool_calloc(&answer->pool, n, sizeof(EndpointResult)),
+                .n_endpoints = n,
+        };
+        if (!ret->endpoints)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < n; i++) {
                 const Try *try = folder->tries + i;
-                json_t *one =
-                        json_pack("{ss sb so sb so* so*}", "url", try->url, "skipped", !try->client, "error",
-                                  json_error(try->error, try->why), "silent", (int) is_silence(try->error),
-                                  "cluster_id", id_to_json(try->cluster_id), "member_id", id_to_json(try->member_id));
 
-                if (json_array_append_new(endpoints, one) < 0)
-                        return NULL;
+                ret->endpoints[i] = (EndpointResult){
+                        .url = pool_text(&answer->pool, try->url),
+                        .error = error_line(answer, try->error, try->why),
+                        .skipped = !try->client,
+                        .silent = is_silence(try->error),
+                        .cluster_id = pool_strdup(&answer->pool, ID_TEXT(try->cluster_id)),
+                        .member_id = pool_strdup(&answer->pool, ID_TEXT(try->member_id)),
+                };
         }
-        return json_pack("{ss ss* so sb so sO}", "folder", folder->name, "stamp", folder->stamp, "error",
-                         json_error(folder->error, folder->why), "logged_in", (int) login->logged_in, "login_error",
-                         json_error(login->login_error, login->login_why), "endpoints", endpoints);
+        return 0;
 }
 
-static int read_folders(Folders *folders, const json_t *input, char **reterr) {
-        const json_t *names = json_object_get(input, "folders"), *future = json_object_get(input, "future");
-
-        while (folders->n < json_array_size(names) && folders->n < ELEMENTSOF(folders->items)) {
-                const char *name = json_string_value(json_array_get(names, folders->n));
+static int read_folders(Folders *folders, const SurveyFolders *input, char **reterr) {
+        while (input->names[folders->n] && folders->n < ELEMENTSOF(folders->items)) {
+                const char *name = input->names[folders->n];
                 _cleanup_free_ char *dir = format("%s/%s", DH_CLIENT_DIR, name);
                 Folder *folder = folders->items + folders->n++;
                 int r;
@@ -270,12 +276,12 @@ static int read_folders(Folders *folders, const json_t *input, char **reterr) {
 
                 folder->name = name;
                 folder->stamp = login_stamp(dir);
-                folder->error = client_folder_read(dir, json_object_get(future, name), &folder->files, &folder->why);
+                folder->error =
+                        client_folder_read(dir, json_object_get(input->future, name), &folder->files, &folder->why);
                 if (folder->error < 0)
                         continue;
 
-                folder->logged_in =
-                        folder->stamp && streq(json_get_string(json_object_get(input, "logins"), name), folder->stamp);
+                folder->logged_in = folder->stamp && streq(json_get_string(input->logins, name), folder->stamp);
                 r = plan_tries(folders, folder, input, reterr);
                 if (r < 0)
                         return r;
@@ -283,30 +289,31 @@ static int read_folders(Folders *folders, const json_t *input, char **reterr) {
         return 0;
 }
 
-int survey_clients(const json_t *input, json_t *answer, char **reterr) {
+int survey_clients(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
         _cleanup_(folders_freep) Folders *folders = calloc(1, sizeof(Folders));
-        _cleanup_json_ json_t *list = json_array();
+        const SurveyFolders *input = request->clients;
         int r;
 
-        if (!folders || !list)
+        answer->clients = pool_calloc(&answer->pool, SURVEY_FOLDERS_MAX, sizeof(ClientResult));
+        if (!folders || !answer->clients)
                 return -ENOMEM;
 
         r = read_folders(folders, input, reterr);
         if (r < 0)
                 return r;
 
-        r = run_in_threads(try_endpoint, folders->tries, folders->n_tries, sizeof(Try));
-        if (r < 0)
-                return r;
+        run_in_parallel(try_endpoint, folders->tries, folders->n_tries, sizeof(Try));
 
-        if (json_is_true(json_object_get(input, "login"))) {
+        if (input->login) {
                 r = try_logins(folders, reterr);
                 if (r < 0)
                         return r;
         }
 
-        for (size_t i = 0; i < folders->n; i++)
-                if (json_array_append_new(list, folder_to_json(folders->items + i)) < 0)
-                        return -ENOMEM;
-        return json_object_set(answer, "clients", list) < 0 ? -ENOMEM : 0;
+        for (size_t i = 0; i < folders->n; i++) {
+                r = describe_folder(folders->items + i, answer, answer->clients + answer->n_clients++);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
 }

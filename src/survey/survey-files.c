@@ -16,15 +16,7 @@
 
 #define VERSION_SECONDS 20U
 
-/* Sets { "error" } where reading has failed, else { NAME: value }. */
-static int set_result(json_t *answer, const char *part, int error, const char *why, const char *name, json_t *value) {
-        json_t *result =
-                error < 0 ? json_pack("{so}", "error", json_error(error, why)) : json_pack("{sO}", name, value);
-
-        return json_object_set_new(answer, part, result) < 0 ? -ENOMEM : 0;
-}
-
-static int read_etcd_version(const char *program, json_t **ret, char **reterr) {
+static int read_etcd_version(const char *program, SurveyAnswer *answer, char **reterr) {
         const char *const argv[] = { program, "--version", NULL };
         _cleanup_free_ char *output = NULL;
         char version[32];
@@ -39,19 +31,19 @@ static int read_etcd_version(const char *program, json_t **ret, char **reterr) {
         if (r > 0 || sscanf(output, "etcd Version: %31[0-9a-z.+-]", version) != 1)
                 return fail(reterr, -EBADMSG, "\"%s --version\" prints no version", SHORT(program));
 
-        *ret = json_string(version);
-        return *ret ? 0 : -ENOMEM;
+        answer->etcd.version = pool_strdup(&answer->pool, version);
+        return answer->etcd.version ? 0 : -ENOMEM;
 }
 
-int survey_etcd_version(const json_t *input, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *version = NULL;
+int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
         _cleanup_free_ char *why = NULL;
-        int r = read_etcd_version(json_string_value(input), &version, &why);
+        int r = read_etcd_version(request->etcd, answer, &why);
 
-        return set_result(answer, "etcd", r, why, "version", version);
+        answer->etcd.error = error_line(answer, r, why);
+        return 0;
 }
 
-static int add_endpoints(json_t *list, const char *text) {
+static int add_endpoints(char ***list, const char *text) {
         _cleanup_strv_ char **urls = NULL;
         int r;
 
@@ -60,12 +52,12 @@ static int add_endpoints(json_t *list, const char *text) {
                 return r;
 
         STRV_FOREACH (url, urls)
-                if (!json_has_string(list, *url) && json_array_append_new(list, json_string(*url)) < 0)
+                if (!strv_contains(*list, *url) && strv_append(list, *url) < 0)
                         return -ENOMEM;
         return 0;
 }
 
-static int read_package(json_t *endpoints, char **reterr) {
+static int read_package(char ***endpoints, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
         _cleanup_free_ char *data = NULL;
         size_t size;
@@ -91,15 +83,20 @@ static int read_package(json_t *endpoints, char **reterr) {
         return 0;
 }
 
-int survey_package(const json_t *input, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *endpoints = json_array();
+int survey_package(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+        _cleanup_strv_ char **endpoints = NULL;
         _cleanup_free_ char *why = NULL;
-        int r = read_package(endpoints, &why);
+        int r = read_package(&endpoints, &why);
 
-        return set_result(answer, "package", r, why, "endpoints", endpoints);
+        answer->package.error = error_line(answer, r, why);
+        if (r < 0)
+                return 0;
+
+        answer->package.endpoints = pool_texts(&answer->pool, endpoints);
+        return answer->package.endpoints ? 0 : -ENOMEM;
 }
 
-static int read_cnf(json_t *list, char **reterr) {
+static int read_cnf(SurveyAnswer *answer, char **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         int r;
@@ -112,20 +109,26 @@ static int read_cnf(json_t *list, char **reterr) {
         if (r < 0)
                 return r;
 
+        answer->cnf_nodes = pool_calloc(&answer->pool, nodes->n, sizeof(CnfEtcdNode));
+        if (!answer->cnf_nodes)
+                return -ENOMEM;
+
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
                 const char *host = node->host && cnf_host_is_valid(node->host) ? node->host : NULL;
 
-                if (node->etcd && json_array_append_new(list, json_pack("{ss* so}", "host", host, "addresses",
-                                                                        json_from_strv(node->addresses))) < 0)
-                        return -ENOMEM;
+                if (node->etcd)
+                        answer->cnf_nodes[answer->n_cnf_nodes++] = (CnfEtcdNode){
+                                .host = pool_text(&answer->pool, host),
+                                .addresses = pool_texts(&answer->pool, node->addresses),
+                        };
         }
         return 0;
 }
 
-int survey_cnf(const json_t *input, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *nodes = json_array();
+int survey_cnf(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
         _cleanup_free_ char *why = NULL;
-        int r = read_cnf(nodes, &why);
+        int r = read_cnf(answer, &why);
 
-        return set_result(answer, "cnf", r, why, "nodes", nodes);
+        answer->cnf_error = error_line(answer, r, why);
+        return 0;
 }

@@ -13,6 +13,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "basic/threads.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "etcd/etcd-client.h"
 #include "parts.h"
@@ -48,37 +49,33 @@ static void peers_done(Peers *peers) {
         }
 }
 
-static void select_peers(const json_t *input, bool tls, Peers *ret) {
-        json_t *entry;
-        size_t i;
-
-        json_array_foreach (input, i, entry)
-                if (json_is_true(json_object_get(entry, "tls")) == tls && ret->n < ELEMENTSOF(ret->items))
+static void select_peers(const SurveyRequest *request, bool tls, Peers *ret) {
+        FOREACH_ITEM (entry, request, peers)
+                if (entry->tls == tls && ret->n < ELEMENTSOF(ret->items))
                         ret->items[ret->n++] = (Peer){
-                                .url = json_get_string(entry, "url") ?: "",
-                                .listener = json_is_true(json_object_get(entry, "listener")),
-                                .measure = json_is_true(json_object_get(entry, "measure")),
-                                .trust = json_get_string(entry, "trust"),
+                                .url = entry->url,
+                                .listener = entry->listener,
+                                .measure = entry->measure,
+                                .trust = entry->trust,
                                 .ca_fd = -EBADF,
                         };
 }
 
-static int try_peers(Peers *peers, void (*try)(void *peer), json_t *answer) {
-        _cleanup_json_ json_t *list = json_array();
-        int r;
+static int try_peers(Peers *peers, void (*try)(void *peer), SurveyAnswer *answer) {
+        answer->peers = pool_calloc(&answer->pool, peers->n, sizeof(PeerResult));
+        if (!answer->peers)
+                return -ENOMEM;
 
-        r = run_in_threads(try, peers->items, peers->n, sizeof(Peer));
-        if (r < 0)
-                return r;
+        run_in_parallel(try, peers->items, peers->n, sizeof(Peer));
 
-        for (const Peer *peer = peers->items; peer < peers->items + peers->n; peer++) {
-                json_t *one = json_pack("{ss so sb sI}", "url", peer->url, "error", json_error(peer->error, peer->why),
-                                        "refused", peer->error == -ECONNREFUSED, "rate", (json_int_t) peer->rate);
-
-                if (json_array_append_new(list, one) < 0)
-                        return -ENOMEM;
-        }
-        return json_object_set(answer, "peers", list) < 0 ? -ENOMEM : 0;
+        for (const Peer *peer = peers->items; peer < peers->items + peers->n; peer++)
+                answer->peers[answer->n_peers++] = (PeerResult){
+                        .url = peer->url,
+                        .error = error_line(answer, peer->error, peer->why),
+                        .refused = peer->error == -ECONNREFUSED,
+                        .rate = peer->rate,
+                };
+        return 0;
 }
 
 /* ---- as this member ---- */
@@ -110,7 +107,7 @@ static int open_future_trust(Peer *peer, const char *ca_file, char ret_path[stat
         return write_all(peer->ca_fd, both, strlen(both));
 }
 
-int survey_peers_by_tls(const json_t *input, json_t *answer, char **reterr) {
+int survey_peers_by_tls(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(peers_done) Peers peers = {};
         int r;
@@ -119,7 +116,7 @@ int survey_peers_by_tls(const json_t *input, json_t *answer, char **reterr) {
         if (r < 0)
                 return r;
 
-        select_peers(input, /* tls= */ true, &peers);
+        select_peers(request, /* tls= */ true, &peers);
         for (size_t i = 0; i < peers.n; i++) {
                 /* A member without a peer certificate of its own has auto-tls, with which etcd verifies nobody. */
                 EtcdOptions options = {
@@ -292,10 +289,10 @@ static void send_packets(void *item) {
         peer->error = try_tcp(peer);
 }
 
-int survey_peers_by_tcp(const json_t *input, json_t *answer, char **reterr) {
+int survey_peers_by_tcp(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
         _cleanup_(peers_done) Peers peers = {};
 
-        select_peers(input, /* tls= */ false, &peers);
+        select_peers(request, /* tls= */ false, &peers);
         return try_peers(&peers, send_packets, answer);
 }
 
@@ -323,12 +320,12 @@ static bool drain(int fd) {
 }
 
 /* Connections that are still open at the end are closed with the process. */
-int survey_listen(const json_t *input, json_t *answer, char **reterr) {
-        const char *address = json_get_string(input, "address") ?: "";
+int survey_listen(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+        const char *address = request->listen->address;
         _cleanup_close_ int peer = listen_on(address, DH_ETCD_PEER_PORT),
                             client = listen_on(address, DH_ETCD_CLIENT_PORT);
         struct pollfd fds[2 + CONNECTIONS_MAX] = { { peer, POLLIN }, { client, POLLIN } };
-        json_int_t expected = json_get_integer(input, "connections", 0);
+        int expected = request->listen->connections;
         uint64_t deadline = now_boot() + SURVEY_LISTEN_USEC;
         bool listens = peer >= 0 && client >= 0;
         nfds_t n = 2;
@@ -349,5 +346,6 @@ int survey_listen(const json_t *input, json_t *answer, char **reterr) {
                                 fds[n++] = (struct pollfd){ .fd = TAKE_FD(fd), .events = POLLIN };
                 }
         }
-        return json_object_set_new(answer, "listen", json_boolean(listens)) < 0 ? -ENOMEM : 0;
+        answer->listened = listens;
+        return 0;
 }

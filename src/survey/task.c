@@ -5,7 +5,6 @@
 #include <assert.h>
 #include <grp.h>
 #include <linux/capability.h>
-#include <pthread.h>
 #include <pwd.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -20,14 +19,23 @@
 #define ERROR_SIZE_MAX 400U
 #define WAIT_NSEC 2000000
 
-json_t *json_error(int error, const char *why) {
-        _cleanup_free_ char *text = NULL;
-
+const char *error_line(SurveyAnswer *answer, int error, const char *why) {
         if (error >= 0)
-                return json_null();
+                return NULL;
 
-        text = text_limit(error_text(why, error), ERROR_SIZE_MAX, /* printable= */ true);
-        return json_string(text ?: strerror(-error));
+        return pool_take(&answer->pool, text_limit(error_text(why, error), ERROR_SIZE_MAX, /* printable= */ true))
+                       ?: strerror(-error);
+}
+
+static json_t *failure_write(const char *what, int error, const char *why) {
+        _cleanup_(survey_answer_done) SurveyAnswer part = {};
+        char *failures[] = { pool_format(&part.pool, "%s: %s", what, error_line(&part, error, why)), NULL };
+
+        if (!failures[0])
+                return NULL;
+
+        part.failures = failures;
+        return survey_answer_write(&part);
 }
 
 int account_of_path(const char *path, Account *ret) {
@@ -68,34 +76,37 @@ static int become(Account account) {
         return 0;
 }
 
-static int run_as(Account account, TaskFunction run, const json_t *input, json_t *answer, char **reterr) {
+static int run_as(Account account, TaskFunction run, const SurveyRequest *request, SurveyAnswer *answer,
+                  char **reterr) {
         int r;
 
         r = become(account);
         if (r < 0)
                 return fail(reterr, r, "it cannot run as user %u: %s", (unsigned) account.uid, strerror(-r));
 
-        return run(input, answer, reterr);
+        return run(request, answer, reterr);
 }
 
 /* The child can write to its own output only: the other descriptors hold the answers of other accounts. */
-static int run_child(const Tasks *tasks, int output, Account account, TaskFunction run, const json_t *input) {
-        _cleanup_json_ json_t *answer = json_object(), *result = NULL;
+static int run_child(const Tasks *tasks, const Task *task, Account account, TaskFunction run,
+                     const SurveyRequest *request) {
+        _cleanup_(survey_answer_done) SurveyAnswer answer = {};
+        _cleanup_json_ json_t *result = NULL;
         _cleanup_free_ char *why = NULL, *text = NULL;
         int r;
 
-        if (!answer || dup2(output, STDOUT_FILENO) < 0)
+        if (dup2(task->output, STDOUT_FILENO) < 0)
                 return EXIT_FAILURE;
         for (size_t i = 0; i < tasks->n; i++)
                 close(tasks->items[i].output);
 
-        r = run_as(account, run, input, answer, &why);
-        result = json_pack("{sO so}", "answer", answer, "error", json_error(r, why));
+        r = run_as(account, run, request, &answer, &why);
+        result = r < 0 ? failure_write(task->what, r, why) : survey_answer_write(&answer);
         text = result ? json_to_text(result, JSON_COMPACT) : NULL;
         return text && write_all(STDOUT_FILENO, text, strlen(text)) >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
-int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run, const json_t *input) {
+int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run, const SurveyRequest *request) {
         Task *grown, *task;
         pid_t pid;
 
@@ -115,7 +126,7 @@ int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction ru
 
         pid = fork();
         if (pid == 0)
-                _exit(run_child(tasks, task->output, account, run, input));
+                _exit(run_child(tasks, task, account, run, request));
         if (pid < 0)
                 task->error = -errno;
         else
@@ -156,7 +167,17 @@ static int merge(json_t *answer, json_t *part) {
         return 0;
 }
 
+int answer_add_failure(json_t *answer, const char *what, int error, const char *why) {
+        _cleanup_json_ json_t *part = failure_write(what, error, why);
+
+        if (!part)
+                return -ENOMEM;
+
+        return merge(answer, part);
+}
+
 static int collect_task(const Task *task, uint64_t deadline, json_t *answer, char **reterr) {
+        _cleanup_(survey_answer_done) SurveyAnswer valid = {};
         _cleanup_json_ json_t *result = NULL;
         _cleanup_free_ char *text = NULL;
         size_t size;
@@ -176,19 +197,14 @@ static int collect_task(const Task *task, uint64_t deadline, json_t *answer, cha
                 return r;
 
         result = json_loadb(text, size, 0, NULL);
-        if (!result)
-                return -EBADMSG;
-        if (json_get_string(result, "error"))
-                return fail(reterr, -EREMOTEIO, "%s", json_get_string(result, "error"));
+        r = survey_answer_read(result, &valid, NULL);
+        if (r < 0)
+                return r;
 
-        return merge(answer, json_object_get(result, "answer"));
+        return merge(answer, result);
 }
 
 int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) {
-        json_t *failures = json_object_get(answer, "failures");
-
-        assert(json_is_array(failures));
-
         for (size_t i = 0; i < tasks->n; i++) {
                 _cleanup_free_ char *why = NULL;
                 int r;
@@ -196,9 +212,10 @@ int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) {
                 r = collect_task(tasks->items + i, deadline, answer, &why);
                 if (r >= 0)
                         continue;
-                if (json_array_append_new(failures, json_sprintf("%s: %s", tasks->items[i].what, error_text(why, r))) <
-                    0)
-                        return -ENOMEM;
+
+                r = answer_add_failure(answer, tasks->items[i].what, r, why);
+                if (r < 0)
+                        return r;
         }
         return 0;
 }
@@ -207,36 +224,4 @@ void tasks_done(Tasks *tasks) {
         for (size_t i = 0; i < tasks->n; i++)
                 close(tasks->items[i].output);
         free(tasks->items);
-}
-
-typedef struct Thread {
-        void (*function)(void *item);
-        void *item;
-        pthread_t id;
-        bool runs;
-} Thread;
-
-static void *run_thread(void *userdata) {
-        const Thread *thread = userdata;
-
-        thread->function(thread->item);
-        return NULL;
-}
-
-int run_in_threads(void (*function)(void *item), void *items, size_t n, size_t size) {
-        _cleanup_free_ Thread *threads = calloc(n + 1, sizeof(Thread));
-
-        if (!threads)
-                return -ENOMEM;
-
-        for (size_t i = 0; i < n; i++) {
-                threads[i] = (Thread){ .function = function, .item = (char *) items + i * size };
-                threads[i].runs = pthread_create(&threads[i].id, NULL, run_thread, threads + i) == 0;
-        }
-        for (size_t i = 0; i < n; i++)
-                if (threads[i].runs)
-                        (void) pthread_join(threads[i].id, NULL);
-                else
-                        function(threads[i].item);
-        return 0;
 }

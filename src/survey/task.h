@@ -5,15 +5,15 @@
 
 #include <sys/types.h>
 
-#include "basic/json-util.h"
+#include "protocol/host-requests.h"
 
 typedef struct Account {
         uid_t uid;
         gid_t gid; /* counts only if the name service does not know the user */
 } Account;
 
-/* Adds members to `answer`. It runs in the task's process. */
-typedef int (*TaskFunction)(const json_t *input, json_t *answer, char **reterr);
+/* Fills in its part of `answer`. It runs in the task's process. */
+typedef int (*TaskFunction)(const SurveyRequest *request, SurveyAnswer *answer, char **reterr);
 
 typedef struct Task {
         const char *what; /* for messages; static */
@@ -30,17 +30,18 @@ typedef struct Tasks {
 void tasks_done(Tasks *tasks);
 
 /* Starts a task. One that cannot be started is reported by tasks_collect(). */
-int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run, const json_t *input) _must_check_;
+int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run,
+                const SurveyRequest *request) _must_check_;
 
 /* Waits for all tasks until the deadline (CLOCK_BOOTTIME), and merges their answers; arrays are concatenated. A task
  * without an answer gets an entry in "failures". */
 int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) _must_check_;
 
+/* Reports in the merged answer that a part could not be tried. */
+int answer_add_failure(json_t *answer, const char *what, int error, const char *why) _must_check_;
+
 /* Finds the account that controls what is at a path: the owner of a link, or else of its target if that is root. */
 int account_of_path(const char *path, Account *ret) _must_check_;
 
-/* Calls a function for each of n items of that size, all at the same time, and waits for them. */
-int run_in_threads(void (*function)(void *item), void *items, size_t n, size_t size) _must_check_;
-
-/* Returns an error's text as a JSON string of one line, or JSON's null if `error` is not negative. */
-json_t *json_error(int error, const char *why);
+/* Returns an error's text as one line in the answer's pool, or NULL if `error` is not negative. */
+const char *error_line(SurveyAnswer *answer, int error, const char *why);

@@ -21,7 +21,7 @@ static void check_findings(const View *v, Moment moment) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        json_t *answer = json_loadb((const char *) data, size, 0, NULL);
+        _cleanup_json_ json_t *facts = json_object(), *answer = json_loadb((const char *) data, size, 0, NULL);
         ViewMember member = { .id = 0xa1, .name = "etcd-1", .address = "10.0.0.1", .health = MEMBER_HEALTHY };
         ViewHost host = { .address = "10.0.0.1", .this_host = true, .role = ROLE_MEMBER };
         EtcdMembers list = { .cluster_id = 0xc1 };
@@ -31,14 +31,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 .n_hosts = 1,
         };
 
-        if (!answer)
+        if (survey_answer_read(answer, &host.survey, NULL) < 0)
                 return 0;
 
-        host_facts_read(json_object(), &host.facts);
-        MUST(view_survey_read(answer, &host.survey) >= 0);
+        survey_answer_limit(&host.survey);
+        MUST(host_facts_read(facts, &host.facts, NULL) >= 0);
         check_findings(&v, MOMENT_DOCTOR);
         check_findings(&v, MOMENT_PREFLIGHT);
-        view_survey_done(&host.survey);
+        survey_answer_done(&host.survey);
         host_facts_done(&host.facts);
         return 0;
 }

@@ -723,6 +723,11 @@ static void test_long_line(void **state) {
 static void test_untrusted(void **state) {
         static const char *const texts[] = {
                 "{}",
+                "{'list':'quorum','members':[{'address':'10.0.0.1','health':'healthy'}],"
+                "'hosts':[{'address':'10.0.0.1','role':4,'facts':{'config':{'all_settings':{'a':1}},'tls':{},"
+                "'open_jobs':[{'job':''}],'data_owners':[{'path':''}],'etcd_uid':1,'certificates':[{'file':''}],"
+                "'listening':['x'],'data_directories':{'':1}},'survey':{'peers':[{'url':'','error':'x'}],"
+                "'clients':[{'folder':''},{'folder':'','endpoints':[{'url':'','error':'x'}]}],'cnf':{'nodes':[{}]}}}]}",
                 "{'members':[{},[],1],'hosts':[{},1,{'address':'10.0.0.1','facts':{},'survey':[]}]}",
                 "{'list':'quorum','members':[{'address':'10.0.0.1','health':'healthy'}],"
                 "'hosts':[{'address':'10.0.0.1','role':4,'facts':{'config':{'all_settings':{'a':1}},'open_jobs':[1],'"

@@ -15,9 +15,11 @@
 static void expect(const char *request, bool renew, const char *before, const char *after) {
         _cleanup_json_ json_t *parsed = json_loads(request, 0, NULL);
         _cleanup_(membership_done) Membership m = {};
+        _cleanup_(membership_record_done) MembershipRecord record = {};
         _cleanup_free_ char *once = NULL, *twice = NULL;
 
-        assert_int_equal(membership_parse(parsed, &m, NULL), 0);
+        assert_int_equal(membership_record_read(parsed, &record, NULL), 0);
+        assert_int_equal(membership_parse(&record, &m, NULL), 0);
         /* No name is looked up. */
         assert_int_equal(
                 json_object_update_new(m.resolved, json_pack("{ss ss ss ss}", "dh2", "", "DH2.site.invalid", "",

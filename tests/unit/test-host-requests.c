@@ -28,14 +28,17 @@ static void test_what_is_written_is_read(void **state) {
 }
 
 static void test_a_membership_stands_in_the_request(void **state) {
-        _cleanup_json_ json_t *membership = parse("{\"members\":[],\"left\":[]}"), *json = NULL;
-        _cleanup_json_ json_t *expected = parse("{\"members\":[],\"left\":[],\"phase\":\"retire\"}");
+        NodeRecord none;
+        const MembershipRecord membership = { .members = &none, .left = &none, .certificates_known = true };
+        _cleanup_json_ json_t *json = NULL;
+        _cleanup_json_ json_t *expected =
+                parse("{\"members\":[],\"left\":[],\"certificates_known\":true,\"phase\":\"retire\"}");
         _cleanup_(renew_request_done) RenewRequest got = {};
 
-        json = renew_request_write(&(RenewRequest){ .phase = "retire", .membership = membership });
+        json = renew_request_write(&(RenewRequest){ .phase = "retire", .membership = &membership });
         assert_true(json_equal(json, expected));
         assert_int_equal(renew_request_read(json, &got, NULL), 0);
-        assert_ptr_equal(got.membership, json);
+        assert_true(got.membership->members && got.membership->certificates_known);
 }
 
 static void test_a_request_of_1_0(void **state) {

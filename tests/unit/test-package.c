@@ -455,7 +455,7 @@ static void expect_items(const Item *items, size_t n) {
 static void merge_and_expect(int format_code, long nsec, const char *xattr) {
         _cleanup_free_ char *cut = strndup(ca_new, strlen(ca_new) - 1),
                             *both = format("%s\n" TRUST_MARK "%s", cut, ca_old);
-        _cleanup_json_ json_t *request = json_pack("{ss}", "authorities", ca_old);
+        const MembershipRecord request = { .authorities = ca_old };
         _cleanup_(membership_done) Membership members = {};
         Item items[] = {
                 { .path = "dh-etcd/", .type = AE_IFDIR, .mode = 0755 },
@@ -479,7 +479,7 @@ static void merge_and_expect(int format_code, long nsec, const char *xattr) {
         put_password("root", "old one", 7);
         put_password("elsewhere", "x", 1);
 
-        assert_int_equal(membership_parse(request, &members, NULL), 0);
+        assert_int_equal(membership_parse(&request, &members, NULL), 0);
         assert_int_equal(package_merge(package, clients, &members, NULL), 1);
         items[2].data = "old one";
         items[5].data = both;

@@ -148,9 +148,11 @@ static void read_host(const json_t *entry, ViewHost *h) {
                 .admin_error = copy_or_null(json_get_string(entry, "admin_error")),
         };
         snprintf(h->address, sizeof(h->address), "%s", json_get_string(entry, "address") ?: "");
-        host_facts_read(json_incref(json_object_get(entry, "facts")), &h->facts);
-        assert_int_equal(view_survey_read(json_incref(json_object_get(entry, "survey")), &h->survey), 0);
-        h->survey.error = copy_or_null(json_get_string(entry, "survey_error"));
+
+        /* An answer that is invalid counts as none. */
+        (void) (host_facts_read(json_object_get(entry, "facts"), &h->facts, NULL) < 0);
+        (void) (survey_answer_read(json_object_get(entry, "survey"), &h->survey, NULL) < 0);
+        h->survey_error = copy_or_null(json_get_string(entry, "survey_error"));
 }
 
 void fixture_view(json_t *description, View *ret) {

@@ -20,10 +20,8 @@ void membership_done(Membership *m) {
         json_decref(m->resolved);
 }
 
-/* A node is an object, or from dhetcd 1.0 an address. */
-static int add_node(Membership *m, const json_t *node, bool left, char **reterr) {
-        const char *address = json_string_value(node) ?: json_get_string(node, "address");
-        const char *url = json_get_string(node, "url");
+static int add_node(Membership *m, const NodeRecord *node, bool left, char **reterr) {
+        const char *address = node->address, *url = node->url;
         Node *n;
         int r;
 
@@ -35,8 +33,8 @@ static int add_node(Membership *m, const json_t *node, bool left, char **reterr)
         n = m->nodes + m->n_nodes++;
         *n = (Node){
                 .address = address,
-                .names = json_object_get(node, "names"),
-                .joins = json_is_true(json_object_get(node, "joins")) || (json_is_string(node) && !left),
+                .names = node->names,
+                .joins = node->joins,
                 .left = left,
         };
         if (url) {
@@ -48,21 +46,28 @@ static int add_node(Membership *m, const json_t *node, bool left, char **reterr)
                 if (!n->url)
                         return -ENOMEM;
         }
-        return member_tls_parse(json_object_get(node, "tls"), &n->tls, reterr);
+        return member_tls_parse(node->tls, &n->tls, reterr);
 }
 
-static int add_nodes(Membership *m, const json_t *nodes, bool left, char **reterr) {
-        for (size_t i = 0; i < json_array_size(nodes); i++) {
-                int r = add_node(m, json_array_get(nodes, i), left, reterr);
+static int parse_of_1_0(const MembershipRecord *request, Membership *m, char **reterr) {
+        int r;
 
+        r = certificates_parse(request->authorities, &m->authorities, reterr);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (address, request->clients) {
+                r = add_node(m, &(NodeRecord){ .address = *address, .joins = true }, /* left= */ false, reterr);
                 if (r < 0)
                         return r;
         }
-        return 0;
+        if (!request->without)
+                return 0;
+
+        return add_node(m, &(NodeRecord){ .address = request->without }, /* left= */ true, reterr);
 }
 
-int membership_parse(const json_t *request, Membership *ret, char **reterr) {
-        const json_t *members = json_object_get(request, "members"), *without = json_object_get(request, "without");
+int membership_parse(const MembershipRecord *request, Membership *ret, char **reterr) {
         int r;
 
         ret->nodes = calloc(NODES_MAX, sizeof(Node));
@@ -70,21 +75,21 @@ int membership_parse(const json_t *request, Membership *ret, char **reterr) {
         if (!ret->nodes || !ret->resolved)
                 return -ENOMEM;
 
-        if (members) {
-                ret->certificates_known = json_is_true(json_object_get(request, "certificates_known"));
-                r = add_nodes(ret, members, /* left= */ false, reterr);
+        if (!request->members)
+                return parse_of_1_0(request, ret, reterr);
+
+        ret->certificates_known = request->certificates_known;
+        FOREACH_ITEM (node, request, members) {
+                r = add_node(ret, node, /* left= */ false, reterr);
                 if (r < 0)
                         return r;
-                return add_nodes(ret, json_object_get(request, "left"), /* left= */ true, reterr);
         }
-
-        r = certificates_parse(json_get_string(request, "authorities"), &ret->authorities, reterr);
-        if (r < 0)
-                return r;
-        r = add_nodes(ret, json_object_get(request, "clients"), /* left= */ false, reterr);
-        if (r < 0)
-                return r;
-        return without ? add_node(ret, without, /* left= */ true, reterr) : 0;
+        FOREACH_ITEM (node, request, left) {
+                r = add_node(ret, node, /* left= */ true, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
 }
 
 /* ---- endpoints ---- */
@@ -134,8 +139,8 @@ static bool names_node(const Membership *m, const char *url, const Node *node) {
 
         if (host_from_url(url, host, &port) < 0)
                 return false;
-        for (size_t i = 0; i < json_array_size(node->names); i++)
-                if (is_same_host(host, json_string_value(json_array_get(node->names, i)) ?: ""))
+        STRV_FOREACH (name, node->names)
+                if (is_same_host(host, *name))
                         return true;
         if (!json_object_get(m->resolved, host))
                 (void) json_object_set_new(m->resolved, host,

@@ -2,22 +2,16 @@
 #pragma once
 
 /* Who is in the cluster and who has left it, as a job tells a host, and what follows from that for a client's endpoints
- * and for files of trusted certificates. These members of a request to Generate, Unpack or Configure say it:
- *
- *   "members": [ NODE ], "left": [ NODE ]
- *   "certificates_known": true     every member's "tls" is there, so certificates that none needs may be dropped
- *   NODE: { "address", "url": its client URL, "names": [ other hosts by which endpoints name it ],
- *           "joins": b, "tls": the host fact of that name }
- *
- * dhetcd 1.0 sends "clients": [ ADDRESS ] or "without": ADDRESS instead, and to Generate "authorities": PEM. */
+ * and for files of trusted certificates. */
 
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/trust.h"
+#include "protocol/membership-record.h"
 
 typedef struct Node {
         const char *address;
         char *url;
-        const json_t *names;
+        char *const *names;
         bool joins, left;
         MemberTls tls;
 } Node;
@@ -31,12 +25,7 @@ typedef struct Membership {
         json_t *resolved;         /* { NAME: its only address, or "" } */
 } Membership;
 
-/* Returns false for a request that names no members, or names them as dhetcd 1.0 does. */
-static inline bool membership_has_members(const json_t *request) {
-        return json_object_get(request, "members");
-}
-
-int membership_parse(const json_t *request, Membership *ret, char **reterr) _must_check_;
+int membership_parse(const MembershipRecord *request, Membership *ret, char **reterr) _must_check_;
 void membership_done(Membership *m);
 
 /* Sets `ret` to the one address that a host name has. Returns false if it has none, or several. */

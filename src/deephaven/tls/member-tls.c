@@ -87,16 +87,17 @@ static void find_anchor(PortTls *port, const PortTls *other, const char *cert_fi
                         return;
 }
 
-static json_t *port_to_json(const PortTls *p, bool verifies) {
-        _cleanup_free_ char *chain = certificates_format(&p->chain), *anchor = certificates_format(&p->anchor),
-                            *trust = certificates_format(&p->trust);
+static int describe_port(const PortTls *p, bool verifies, Pool **pool, PortFacts *ret) {
+        ret->chain = pool_take(pool, certificates_format(&p->chain));
+        ret->anchor = pool_take(pool, certificates_format(&p->anchor));
+        if (verifies)
+                ret->trust = pool_take(pool, certificates_format(&p->trust));
 
-        if (!trust)
-                return NULL;
-        return json_pack("{ss ss ss*}", "chain", chain, "anchor", anchor, "trust", verifies ? trust : NULL);
+        return ret->chain && ret->anchor && (ret->trust || !verifies) ? 0 : -ENOMEM;
 }
 
-json_t *member_tls_describe(const ConfigYaml *config, const char *ca_file) {
+TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Pool **pool) {
+        TlsFacts *facts = pool_calloc(pool, 1, sizeof(TlsFacts));
         _cleanup_(member_tls_done) MemberTls t = {};
 
         add_file(&t.client.chain, config->client.cert_file, PEM_SIZE_MAX);
@@ -105,28 +106,33 @@ json_t *member_tls_describe(const ConfigYaml *config, const char *ca_file) {
         add_file(&t.peer.trust, config->peer.trusted_ca_file, PEM_SIZE_MAX);
         find_anchor(&t.client, &t.peer, config->client.cert_file, ca_file);
         find_anchor(&t.peer, &t.client, config->peer.cert_file, ca_file);
-        return json_pack("{so so}", "client", port_to_json(&t.client, config->client.trusted_ca_file), "peer",
-                         port_to_json(&t.peer, config->peer.trusted_ca_file));
+        if (!facts || describe_port(&t.client, config->client.trusted_ca_file, pool, &facts->client) < 0 ||
+            describe_port(&t.peer, config->peer.trusted_ca_file, pool, &facts->peer) < 0)
+                return NULL;
+        return facts;
 }
 
-static int parse_port(const json_t *port, PortTls *ret, char **reterr) {
+static int parse_port(const PortFacts *port, PortTls *ret, char **reterr) {
         int r;
 
-        r = certificates_parse(json_get_string(port, "chain"), &ret->chain, reterr);
+        r = certificates_parse(port->chain, &ret->chain, reterr);
         if (r < 0)
                 return r;
-        r = certificates_parse(json_get_string(port, "anchor"), &ret->anchor, reterr);
+        r = certificates_parse(port->anchor, &ret->anchor, reterr);
         if (r < 0)
                 return r;
-        ret->verifies = json_get_string(port, "trust");
-        return certificates_parse(json_get_string(port, "trust"), &ret->trust, reterr);
+        ret->verifies = port->trust;
+        return certificates_parse(port->trust, &ret->trust, reterr);
 }
 
-int member_tls_parse(const json_t *fact, MemberTls *ret, char **reterr) {
+int member_tls_parse(const TlsFacts *fact, MemberTls *ret, char **reterr) {
         int r;
 
-        r = parse_port(json_object_get(fact, "client"), &ret->client, reterr);
+        if (!fact)
+                return 0;
+
+        r = parse_port(&fact->client, &ret->client, reterr);
         if (r < 0)
                 return r;
-        return parse_port(json_object_get(fact, "peer"), &ret->peer, reterr);
+        return parse_port(&fact->peer, &ret->peer, reterr);
 }

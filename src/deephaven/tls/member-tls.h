@@ -5,8 +5,8 @@
  * folder belongs to another account. */
 
 #include "basic/certificates.h"
-#include "basic/json-util.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "protocol/host-facts.h"
 
 typedef struct PortTls {
         Certificates chain;  /* cert-file; empty with auto-tls, or if it cannot be read */
@@ -21,10 +21,9 @@ typedef struct MemberTls {
 
 void member_tls_done(MemberTls *t);
 
-/* Returns the host fact "tls": { "client": PORT, "peer": PORT }, where PORT is { "chain", "anchor", "trust" }, all PEM;
- * "trust" is absent where config.yaml names no such file. An anchor is looked for in the trusted files, in `ca_file`
- * (CAFile=; may be NULL), beside the certificate, and in the chain. NULL on OOM. */
-json_t *member_tls_describe(const ConfigYaml *config, const char *ca_file);
+/* Returns the host fact "tls", allocated in the pool; NULL on OOM. An anchor is looked for in the trusted files, in
+ * `ca_file` (CAFile=; may be NULL), beside the certificate, and in the chain. */
+TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Pool **pool);
 
 /* Reads that fact; NULL gives empty lists. */
-int member_tls_parse(const json_t *fact, MemberTls *ret, char **reterr) _must_check_;
+int member_tls_parse(const TlsFacts *fact, MemberTls *ret, char **reterr) _must_check_;

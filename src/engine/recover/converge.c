@@ -97,14 +97,14 @@ static int is_removed(Work *w, Host *h, char **reterr) {
 
 /* The clients on a host that was left out would find nobody, or the other members that were left out. */
 static int redirect_clients(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
         r = nodes_membership(w, NODES_REHEARSAL, &membership);
         if (r < 0)
                 return r;
 
-        r = host_configure(h->client, w->job, STEP_LEFT_OUT, &(ConfigureRequest){ .membership = membership },
+        r = host_configure(h->client, w->job, STEP_LEFT_OUT, &(ConfigureRequest){ .membership = &membership },
                            CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;

@@ -22,23 +22,25 @@ static char **addresses_of_nodes(Work *w) {
 }
 
 /* On the host of a member that leaves, an endpoint on the loopback interface is that member. */
-static void add_loopback_names(json_t *membership) {
+static int add_loopback_names(MembershipRecord *membership) {
         static const char *const loopback[] = { "localhost", "127.0.0.1", "::1" };
-        json_t *names = json_object_get(json_array_get(json_object_get(membership, "left"), 0), "names");
 
         for (size_t i = 0; i < ELEMENTSOF(loopback); i++)
-                (void) json_array_append_new(names, json_string(loopback[i]));
+                if (node_add_name(membership, membership->left, loopback[i]) < 0)
+                        return -ENOMEM;
+        return 0;
 }
 
 /* A request, with the JSON that it borrows. */
 typedef struct Finish {
         ConfigureRequest request;
-        json_t *membership, *values;
+        MembershipRecord membership;
+        json_t *values;
         char **clients;
 } Finish;
 
 static void finish_done(Finish *f) {
-        json_decref(f->membership);
+        membership_record_done(&f->membership);
         strv_free(f->clients);
         json_decref(f->values);
 }
@@ -50,8 +52,8 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
         r = nodes_membership(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, &ret->membership);
         if (r < 0)
                 return r;
-        if (host_leaves(h))
-                add_loopback_names(ret->membership);
+        if (host_leaves(h) && add_loopback_names(&ret->membership) < 0)
+                return -ENOMEM;
 
         if (h->number > 0 && !host_leaves(h)) {
                 ret->values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
@@ -59,7 +61,7 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
                         return -ENOMEM;
         }
 
-        ret->request = (ConfigureRequest){ .membership = ret->membership, .values = ret->values };
+        ret->request = (ConfigureRequest){ .membership = &ret->membership, .values = ret->values };
         if (!w->request->kind->adds) {
                 ret->request.without = w->request->old;
                 return 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Tells a host who is in the cluster, in the form of deephaven/clients/membership.h. These functions only read the
+/* Tells a host who is in the cluster, in the form of protocol/membership-record.h. These functions only read the
  * roster, so they may be called from on_hosts() as long as no other thread refreshes a host's facts. */
 
 #include "engine/work.h"
@@ -12,8 +12,11 @@ typedef enum NodesMoment {
         NODES_AFTER_JOB,
 } NodesMoment;
 
-/* Returns the membership of a request, by the roster and the hosts' facts. Caller frees. */
-int nodes_membership(const Work *w, NodesMoment moment, json_t **ret) _must_check_;
+/* Returns the membership of a request, by the roster and the hosts' facts. It borrows nothing. */
+int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) _must_check_;
 
 /* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
-int nodes_of_survivor(const Work *w, const Host *own, json_t **ret) _must_check_;
+int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) _must_check_;
+
+/* Adds a name by which endpoints may call a node of the membership. */
+int node_add_name(MembershipRecord *m, NodeRecord *node, const char *name) _must_check_;

@@ -181,7 +181,8 @@ static int unpack_server(const Call *c, const Stage *s, char **reterr) {
 static int prepare_member(const Call *c, const Stage *s, const ClientFolders *folders, json_t *renewal, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *old = NULL, *new = NULL;
         _cleanup_json_ json_t *client = NULL, *peer = NULL;
-        json_t *tls;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const TlsFacts *tls;
         int r;
 
         r = read_staged_config(s, &old, reterr);
@@ -222,8 +223,11 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
 
         if (!peer) /* the member keeps auto-tls */
                 free(TAKE_PTR(new->peer.cert_file));
-        tls = member_tls_describe(new, /* ca_file= */ NULL);
-        return json_object_set_new(json_object_get(renewal, "answer"), "tls", tls) < 0 ? -ENOMEM : 0;
+        tls = member_tls_describe(new, /* ca_file= */ NULL, &pool);
+        if (!tls)
+                return -ENOMEM;
+
+        return json_object_set_new(json_object_get(renewal, "answer"), "tls", tls_facts_write(tls)) < 0 ? -ENOMEM : 0;
 }
 
 /* ---- the clients ---- */
@@ -354,9 +358,9 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
 }
 
 int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
-        _cleanup_json_ json_t *renewal =
-                json_pack("{s[] s[] sO* s{s[]}}", "member", "clients", "members",
-                          json_object_get(c->request.renew.membership, "members"), "answer", "kept");
+        _cleanup_json_ json_t *membership = membership_record_write(c->request.renew.membership);
+        _cleanup_json_ json_t *renewal = json_pack("{s[] s[] sO* s{s[]}}", "member", "clients", "members",
+                                                   json_object_get(membership, "members"), "answer", "kept");
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_free_ char *path = renewal_path(c);
         int r;

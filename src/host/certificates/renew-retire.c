@@ -124,17 +124,17 @@ int renewal_retire(const Call *c, const Stage *s, char **reterr) {
         _cleanup_(retirement_done) Retirement servers = {}, peers = {};
         _cleanup_(membership_done) Membership old = {}, new = {};
         _cleanup_free_ char *path = renewal_path(c);
-        _cleanup_json_ json_t *renewal = NULL;
+        _cleanup_(membership_record_done) MembershipRecord renewal = {};
         int r;
 
         if (!path)
                 return -ENOMEM;
 
-        r = json_file_read(path, &renewal, reterr);
+        r = membership_record_load(path, &renewal, reterr);
         if (r < 0)
                 return r;
 
-        r = membership_parse(renewal, &old, reterr);
+        r = membership_parse(&renewal, &old, reterr);
         if (r < 0)
                 return r;
 

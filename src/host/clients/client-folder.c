@@ -217,7 +217,7 @@ static bool may_need_no_edit(const Stage *host, char *const *of_member, const ch
         return stat(path, &st) >= 0 && st.st_uid == 0;
 }
 
-void client_folders_add_obstacles(json_t *list) {
+void client_folders_add_obstacles(char ***list) {
         static const char *const files[] = { "endpoints", "cacert", "cacert.pem" };
         _cleanup_strv_ char **roots = NULL, **names = NULL, **of_member = NULL;
         Stage host = { .copies = (char *) "" };
@@ -244,10 +244,10 @@ void client_folders_add_obstacles(json_t *list) {
                                 continue;
                         if (!why || (is_cacert_name(files[i]) && may_need_no_edit(&host, of_member, path)))
                                 continue;
-                        (void) json_array_append_new(
-                                list, json_sprintf("%s. A job has to edit this file: replace the link with a copy, or "
-                                                   "point it to a file of the link's owner below %s",
-                                                   why, DH_SYSCONFIG_DIR));
+                        obstacle_add(list,
+                                     "%s. A job has to edit this file: replace the link with a copy, or "
+                                     "point it to a file of the link's owner below %s",
+                                     why, DH_SYSCONFIG_DIR);
                         found++;
                 }
 }

@@ -35,4 +35,4 @@ void client_folders_done(ClientFolders *folders);
 int client_file_write(const ClientFile *f, const char *text, char **reterr) _must_check_;
 
 /* Appends a sentence for each link in a client folder whose target a job would have to edit, and cannot. */
-void client_folders_add_obstacles(json_t *list);
+void client_folders_add_obstacles(char ***list);

@@ -25,7 +25,7 @@ static int configure(const Call *c, const Stage *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (membership_has_members(q->membership) || q->clients || q->without)
+        if (q->membership->members || q->clients || q->without)
                 return clients_update(c, s, q, reterr);
         return 0;
 }

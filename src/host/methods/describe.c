@@ -3,9 +3,6 @@
 /* Describe: the facts of this host. What cannot be found out is null or absent: a host may be new, half set up or
  * broken, and says so in its facts instead of failing. */
 
-#include "disk/backup/backup-store.h"
-#include "host/method.h"
-
 #include <fcntl.h>
 #include <limits.h>
 #include <sys/stat.h>
@@ -22,36 +19,35 @@
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/vendor-scripts.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "describe.h"
 #include "disk/data-directory.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
 #include "disk/lock-file.h"
+#include "disk/origin.h"
 #include "disk/own-address.h"
 #include "disk/roots.h"
 #include "host/clients/client-folder.h"
 #include "host/settings.h"
-#include "protocol/host-facts.h"
+#include "systemd/unit-dependents.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
 #define PROC_NET_SIZE_MAX (8U * 1024U * 1024U)
 #define DIRECTORIES_MAX 256U
 
-static json_t *string_or_null(const char *s) {
-        return (s ? json_string(s) : NULL) ?: json_null();
-}
-
 /* ---- the machine ---- */
 
-static void add_identity(json_t *facts) {
+static void add_identity(HostFacts *facts) {
         char text[SD_ID128_STRING_MAX], name[256] = "";
         sd_id128_t id;
 
         (void) gethostname(name, sizeof(name) - 1);
-        FACT(facts, version, json_string(DHETCD_VERSION));
-        FACT(facts, hostname, json_string(name));
-        FACT(facts, boot_id, sd_id128_get_boot(&id) < 0 ? NULL : json_string(sd_id128_to_string(id, text)));
-        FACT(facts, time_usec, json_integer((json_int_t) now_real()));
+        facts->version = pool_text(&facts->pool, DHETCD_VERSION);
+        facts->hostname = pool_text(&facts->pool, name);
+        if (sd_id128_get_boot(&id) >= 0)
+                facts->boot_id = pool_text(&facts->pool, sd_id128_to_string(id, text));
+        facts->time_usec = (int64_t) now_real();
 }
 
 /* "  0: 0100007F:094B 00000000:0000 0A …": local address and port, remote ones, state; 0A is LISTEN. */
@@ -104,7 +100,7 @@ static json_t *listening(void) {
 }
 
 /* Of the file system that the path is on, or would be. */
-static json_t *free_bytes(const char *path) {
+static int64_t free_bytes(const char *path) {
         _cleanup_free_ char *at = strdup(path);
         struct statvfs s;
         char *slash;
@@ -112,27 +108,28 @@ static json_t *free_bytes(const char *path) {
         while (at && statvfs(at, &s) < 0) {
                 slash = strrchr(at, '/');
                 if (errno != ENOENT || !slash || slash == at)
-                        return json_null();
+                        return 0;
                 *slash = '\0';
         }
-        return at ? json_integer((json_int_t) s.f_bavail * (json_int_t) s.f_frsize) : json_null();
+        return at ? (int64_t) s.f_bavail * (int64_t) s.f_frsize : 0;
 }
 
 /* ---- the vendor's files ---- */
 
-static void add_scripts(json_t *facts) {
+static void add_scripts(HostFacts *facts) {
         _cleanup_free_ char *refused = NULL;
 
-        FACT(facts, vendor_scripts,
-             json_pack("{sb sb sb sb}", "config_generator.sh", access(DH_CONFIG_GENERATOR, X_OK) >= 0,
-                       "config_packager.sh", access(DH_CONFIG_PACKAGER, X_OK) >= 0, "enable_dh_etcd_systemd.sh",
-                       access(DH_ENABLE_SYSTEMD, X_OK) >= 0, "dh_users", access(DH_USERS_FILE, R_OK) >= 0));
+        facts->vendor_scripts = pool_take_json(
+                &facts->pool,
+                json_pack("{sb sb sb sb}", "config_generator.sh", access(DH_CONFIG_GENERATOR, X_OK) >= 0,
+                          "config_packager.sh", access(DH_CONFIG_PACKAGER, X_OK) >= 0, "enable_dh_etcd_systemd.sh",
+                          access(DH_ENABLE_SYSTEMD, X_OK) >= 0, "dh_users", access(DH_USERS_FILE, R_OK) >= 0));
         if (vendor_scripts_check(&refused) < 0)
-                FACT(facts, vendor_scripts_refused, string_or_null(refused));
+                facts->vendor_scripts_refused = pool_text(&facts->pool, refused);
 }
 
 /* The last part of what the link "latest" leads to. */
-static json_t *cluster_id(void) {
+static const char *cluster_id(Pool **pool) {
         char link[PATH_MAX];
         ssize_t n = readlink(DH_ETCD_LATEST, link, sizeof(link) - 1);
         const char *slash;
@@ -143,35 +140,35 @@ static json_t *cluster_id(void) {
                 n--;
         link[n] = '\0';
         slash = strrchr(link, '/');
-        return json_string(slash ? slash + 1 : link);
+        return pool_text(pool, slash ? slash + 1 : link);
 }
 
-static json_t *package_digest(void) {
+static const char *package_digest(Pool **pool) {
         char hex[DIGEST_HEX_SIZE];
 
-        return digest_file(DH_PACKAGE, hex) < 0 ? json_null() : json_string(hex);
+        return digest_file(DH_PACKAGE, hex) < 0 ? NULL : pool_strdup(pool, hex);
 }
 
 /* ---- the configuration ---- */
 
-static void add_config_yaml(json_t *facts, const ConfigYaml *c) {
+static void add_config_yaml(HostFacts *facts, const ConfigYaml *c) {
         _cleanup_free_ char *text = NULL;
         json_t *settings = NULL;
         size_t size;
 
-        FACT(facts, config.name, string_or_null(c->name));
-        FACT(facts, config.wal_dir, string_or_null(c->wal_dir));
-        FACT(facts, config.initial_cluster, string_or_null(c->initial_cluster));
-        FACT(facts, config.initial_cluster_state, string_or_null(c->initial_cluster_state));
-        FACT(facts, config.initial_cluster_token, string_or_null(c->initial_cluster_token));
-        FACT(facts, config.initial_advertise_peer_urls, string_or_null(c->initial_advertise_peer_urls));
-        FACT(facts, config.advertise_client_urls, string_or_null(c->advertise_client_urls));
-        FACT(facts, config.strict_reconfig_check, json_boolean(c->strict_reconfig_check));
-        FACT(facts, config.force_new_cluster, json_boolean(c->force_new_cluster));
+        facts->config.name = pool_text(&facts->pool, c->name);
+        facts->config.wal_dir = pool_text(&facts->pool, c->wal_dir);
+        facts->config.initial_cluster = pool_text(&facts->pool, c->initial_cluster);
+        facts->config.initial_cluster_state = pool_text(&facts->pool, c->initial_cluster_state);
+        facts->config.initial_cluster_token = pool_text(&facts->pool, c->initial_cluster_token);
+        facts->config.initial_advertise_peer_urls = pool_text(&facts->pool, c->initial_advertise_peer_urls);
+        facts->config.advertise_client_urls = pool_text(&facts->pool, c->advertise_client_urls);
+        facts->config.strict_reconfig_check = c->strict_reconfig_check;
+        facts->config.force_new_cluster = c->force_new_cluster;
         if (untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, NULL) < 0)
                 return;
         if (config_yaml_shared_settings(text, size, &settings, NULL) >= 0)
-                FACT(facts, config.settings, settings);
+                facts->config.settings = pool_take_json(&facts->pool, settings);
         settings_add_facts(facts, text, size);
 }
 
@@ -188,39 +185,39 @@ static void add_authorities_of(char **pem, const char *path) {
         }
 }
 
-static void add_certificate(json_t *list, const char *path) {
-        _cleanup_free_ char *text = NULL;
-        uint64_t from, until;
+const CertificateFacts *describe_certificates(Pool **pool, const char *of_peers, const char *of_clients,
+                                              size_t *ret_n) {
+        const char *paths[] = { of_peers, streq(of_peers, of_clients) ? NULL : of_clients };
+        CertificateFacts *list = pool_calloc(pool, ELEMENTSOF(paths), sizeof(CertificateFacts));
 
-        if (path && untrusted_path_read(path, PEM_SIZE_MAX, &text, NULL, NULL) >= 0 &&
-            certificate_validity(text, &from, &until, NULL) >= 0)
-                (void) json_array_append_new(list, json_pack("{ss sI sI}", "file", path, "not_before_usec",
-                                                             (json_int_t) from, "not_after_usec", (json_int_t) until));
-}
+        *ret_n = 0;
+        for (size_t i = 0; list && i < ELEMENTSOF(paths); i++) {
+                _cleanup_free_ char *text = NULL;
+                uint64_t from, until;
 
-json_t *certificate_facts(const char *of_peers, const char *of_clients) {
-        json_t *list = json_array();
-
-        add_certificate(list, of_peers);
-        if (!streq(of_peers, of_clients))
-                add_certificate(list, of_clients);
+                if (paths[i] && untrusted_path_read(paths[i], PEM_SIZE_MAX, &text, NULL, NULL) >= 0 &&
+                    certificate_validity(text, &from, &until, NULL) >= 0)
+                        list[(*ret_n)++] =
+                                (CertificateFacts){ pool_text(pool, paths[i]), (int64_t) from, (int64_t) until };
+        }
         return list;
 }
 
-static void add_trust(json_t *facts, const ConfigYaml *c) {
+static void add_trust(HostFacts *facts, const ConfigYaml *c) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *pem = strdup("");
 
         if (c && config_load(NULL, &config, NULL, NULL) < 0)
                 config = NULL;
         if (c)
-                FACT(facts, tls, member_tls_describe(c, config ? config->etcd_ca_file : NULL));
+                facts->tls = member_tls_describe(c, config ? config->etcd_ca_file : NULL, &facts->pool);
         if (c && pem) {
                 add_authorities_of(&pem, c->peer.trusted_ca_file);
                 add_authorities_of(&pem, c->client.trusted_ca_file);
         }
-        FACT(facts, authorities, json_string(pem ?: ""));
-        FACT(facts, certificates, certificate_facts(c ? c->peer.cert_file : NULL, c ? c->client.cert_file : NULL));
+        facts->authorities = pool_text(&facts->pool, pem ?: "");
+        facts->certificates = describe_certificates(&facts->pool, c ? c->peer.cert_file : NULL,
+                                                    c ? c->client.cert_file : NULL, &facts->n_certificates);
 }
 
 typedef struct Content {
@@ -245,7 +242,7 @@ static bool is_beside_state(const char *path) {
         return path && stat(DHETCD_STATE_DIR, &state) >= 0 && stat(path, &other) >= 0 && state.st_dev == other.st_dev;
 }
 
-static void add_data_directory(json_t *facts, const ConfigYaml *c) {
+static void add_data_directory(HostFacts *facts, const ConfigYaml *c) {
         const char *path = c ? c->data_dir : NULL;
         DataDirectoryState state = DATA_DIRECTORY_ABSENT;
         _cleanup_free_ char *real = NULL, *refused = NULL, *data = NULL;
@@ -255,13 +252,13 @@ static void add_data_directory(json_t *facts, const ConfigYaml *c) {
                 (void) (data_path_check_writable(real, &refused) < 0);
         if (path && data_directory_state(path, &state, NULL) >= 0 && untrusted_path_resolve(path, &data, NULL) >= 0)
                 (void) (data_owner_each(data, add_data_entry, &content, NULL) < 0); /* then what was found so far */
-        FACT(facts, data_directory.path, string_or_null(path));
-        FACT(facts, data_directory.refused, string_or_null(refused));
-        FACT(facts, data_directory.state, json_string(data_directory_state_to_string(state)));
-        FACT(facts, data_directory.link, string_or_null(content.link));
-        FACT(facts, data_directory.used_bytes, json_integer((json_int_t) content.bytes));
-        FACT(facts, data_directory.free_bytes, free_bytes(path ?: DH_ETCD_DATA_PARENT));
-        FACT(facts, state_with_data, json_boolean(c && (is_beside_state(path) || is_beside_state(c->wal_dir))));
+        facts->data_directory.path = pool_text(&facts->pool, path);
+        facts->data_directory.refused = pool_text(&facts->pool, refused);
+        facts->data_directory.state = pool_text(&facts->pool, data_directory_state_to_string(state));
+        facts->data_directory.link = pool_text(&facts->pool, content.link);
+        facts->data_directory.used_bytes = (int64_t) content.bytes;
+        facts->data_directory.free_bytes = free_bytes(path ?: DH_ETCD_DATA_PARENT);
+        facts->state_with_data = c && (is_beside_state(path) || is_beside_state(c->wal_dir));
         free(content.link);
 }
 
@@ -277,41 +274,43 @@ static json_t *data_directories(void) {
                 DataDirectoryState state;
 
                 if (e->d_name[0] != '.' && path && data_directory_state(path, &state, NULL) >= 0)
-                        (void) json_object_set_new(list, e->d_name,
-                                                   json_pack("{ss so}", "state", data_directory_state_to_string(state),
-                                                             "free_bytes", free_bytes(path)));
+                        (void) json_object_set_new(
+                                list, e->d_name,
+                                record_write(
+                                        directory_facts_type(),
+                                        &(DirectoryFacts){ data_directory_state_to_string(state), free_bytes(path) }));
         }
         return list;
 }
 
 /* Somebody has changed data-dir and not restarted etcd: the next start would begin with other data, or with none. */
-static void add_obstacles(json_t *facts, const ConfigYaml *c, const UnitState *unit) {
-        json_t *obstacles = host_obstacles();
+static void add_obstacles(HostFacts *facts, const ConfigYaml *c, const UnitState *unit) {
+        _cleanup_strv_ char **obstacles = host_obstacles();
 
-        client_folders_add_obstacles(obstacles);
+        client_folders_add_obstacles(&obstacles);
         if (c && c->data_dir && streq(unit->active_state, "active") && !data_directory_runs(c->data_dir))
-                (void) json_array_append_new(obstacles,
-                                             json_sprintf("etcd is running, but not on %s, the data-dir of %s. Correct "
-                                                          "data-dir, or restart etcd and check that it has its data",
-                                                          c->data_dir, DH_ETCD_CONFIG));
-        FACT(facts, obstacles, obstacles);
+                obstacle_add(&obstacles,
+                             "etcd is running, but not on %s, the data-dir of %s. Correct data-dir, or restart etcd "
+                             "and check that it has its data",
+                             c->data_dir, DH_ETCD_CONFIG);
+        facts->obstacles = pool_texts(&facts->pool, obstacles);
 }
 
-static void add_config(json_t *facts, const UnitState *unit) {
+static void add_config(HostFacts *facts, const UnitState *unit) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_free_ char *why = NULL;
         int r = config_yaml_read(DH_ETCD_CONFIG, &c, &why);
 
-        FACT(facts, has_config, json_boolean(r >= 0));
+        facts->has_config = r >= 0;
         if (r >= 0)
                 add_config_yaml(facts, c);
         else if (r != -ENOENT)
-                FACT(facts, config_error, json_string(why ?: strerror(-r)));
+                facts->config_error = pool_text(&facts->pool, why ?: strerror(-r));
         add_trust(facts, c);
         add_data_directory(facts, c);
         add_obstacles(facts, c, unit);
-        FACT(facts, data_directories, data_directories());
-        FACT(facts, data_parent_free_bytes, free_bytes(DH_ETCD_DATA_PARENT));
+        facts->data_directories = pool_take_json(&facts->pool, data_directories());
+        facts->data_parent_free_bytes = free_bytes(DH_ETCD_DATA_PARENT);
 }
 
 /* ---- a proxy ---- */
@@ -401,7 +400,7 @@ static void assign_from_drop_ins(Proxy *p, bool loaded) {
 }
 
 /* Not which proxy it is: its URL may hold a password. */
-static void add_proxy(json_t *facts, const UnitState *unit) {
+static void add_proxy(HostFacts *facts, const UnitState *unit) {
         Proxy p = {};
 
         /* What systemd sets for all services, it has set for this one. */
@@ -412,79 +411,94 @@ static void add_proxy(json_t *facts, const UnitState *unit) {
         assign_from_file(&p, UNIT_FILE, streq(unit->load_state, "loaded"));
         assign_from_drop_ins(&p, streq(unit->load_state, "loaded"));
         if (p.set)
-                FACT(facts, proxy.exempt, json_string(p.exempt ?: ""));
+                facts->proxy.exempt = pool_text(&facts->pool, p.exempt ?: "");
         free(p.exempt);
 }
 
 /* ---- ourselves ---- */
 
-static void add_lock(json_t *facts) {
+static void add_lock(HostFacts *facts) {
         _cleanup_(host_lock_done) HostLock lock = {};
 
         if (host_lock_read(&lock, NULL) <= 0)
                 return;
-        FACT(facts, lock.job, json_string(lock.job));
-        FACT(facts, lock.coordinator, json_string(lock.coordinator));
+        facts->lock.job = pool_text(&facts->pool, lock.job);
+        facts->lock.coordinator = pool_text(&facts->pool, lock.coordinator);
 }
 
-static void add_origin(json_t *facts) {
-        _cleanup_json_ json_t *origin = origin_read();
+static void add_origin(HostFacts *facts) {
+        _cleanup_(data_origin_done) DataOrigin origin = {};
 
-        if (!origin)
+        if (!data_origin_find(&origin))
                 return;
-        FACT(facts, origin.job, json_incref(json_object_get(origin, "job")));
-        FACT(facts, origin.kind, json_incref(json_object_get(origin, "kind")));
-        FACT(facts, origin.usec, json_incref(json_object_get(origin, "usec")));
-        FACT(facts, origin.left_out, json_incref(json_object_get(origin, "left_out")));
+
+        facts->origin.job = pool_text(&facts->pool, origin.job);
+        facts->origin.kind = pool_text(&facts->pool, origin.kind);
+        facts->origin.usec = origin.usec;
+        facts->origin.left_out = pool_texts(&facts->pool, origin.left_out);
 }
 
-static void add_backup_directory(json_t *facts) {
-        const char *data = json_get_string(json_object_get(facts, "data_directory"), "path");
+static void add_backup_directory(HostFacts *facts) {
+        const char *data = facts->data_directory.path;
         _cleanup_(config_freep) Config *config = NULL;
         struct stat backups, st;
 
         if (config_load(NULL, &config, NULL, NULL) < 0 || !config->backup_directory)
                 return;
-        FACT(facts, backup_directory.path, string_or_null(config->backup_directory));
-        FACT(facts, backup_directory.free_bytes, free_bytes(config->backup_directory));
-        FACT(facts, backup_directory.with_data,
-             json_boolean(data && stat(config->backup_directory, &backups) >= 0 && stat(data, &st) >= 0 &&
-                          backups.st_dev == st.st_dev));
+        facts->backup_directory.path = pool_text(&facts->pool, config->backup_directory);
+        facts->backup_directory.free_bytes = free_bytes(config->backup_directory);
+        facts->backup_directory.with_data = data && stat(config->backup_directory, &backups) >= 0 &&
+                                            stat(data, &st) >= 0 && backups.st_dev == st.st_dev;
 }
 
-static void add_unit(json_t *facts, const UnitState *u) {
-        FACT(facts, unit.load_state, json_string(u->load_state));
-        FACT(facts, unit.active_state, json_string(u->active_state));
-        FACT(facts, unit.sub_state, json_string(u->sub_state));
-        FACT(facts, unit.unit_file_state, json_string(u->unit_file_state));
-        FACT(facts, unit.invocation_id, json_string(u->invocation_id));
-        FACT(facts, unit.program, string_or_null(u->program));
-        FACT(facts, unit.job, json_boolean(u->job != 0));
-        FACT(facts, unit.started_usec, json_integer((json_int_t) u->started_usec));
-        FACT(facts, unit.ready_usec, json_integer((json_int_t) u->ready_usec));
+static void add_unit(HostFacts *facts, const UnitState *u) {
+        facts->unit.load_state = pool_text(&facts->pool, u->load_state);
+        facts->unit.active_state = pool_text(&facts->pool, u->active_state);
+        facts->unit.sub_state = pool_text(&facts->pool, u->sub_state);
+        facts->unit.unit_file_state = pool_text(&facts->pool, u->unit_file_state);
+        facts->unit.invocation_id = pool_text(&facts->pool, u->invocation_id);
+        facts->unit.program = pool_text(&facts->pool, u->program);
+        facts->unit.job = u->job != 0;
+        facts->unit.started_usec = (int64_t) u->started_usec;
+        facts->unit.ready_usec = (int64_t) u->ready_usec;
+}
+
+int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
+        _cleanup_strv_ char **addresses = host_addresses(), **dependents = NULL;
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = (HostFacts){ .etcd_uid = -1, .data_parent = { -1, -1 } };
+        add_identity(ret);
+        ret->addresses = pool_texts(&ret->pool, addresses);
+        add_scripts(ret);
+        ret->cluster_id = cluster_id(&ret->pool);
+        add_config(ret, &unit);
+        ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
+        add_unit(ret, &unit);
+        if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)
+                ret->unit.dependents = pool_texts(&ret->pool, dependents);
+        add_proxy(ret, &unit);
+        ret->package_digest = package_digest(&ret->pool);
+        ret->listening = pool_take_json(&ret->pool, listening());
+        add_lock(ret);
+        add_origin(ret);
+        add_backup_directory(ret);
+        return 0;
 }
 
 int describe_run(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_(unit_state_done) UnitState unit = {};
-        int r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        int r;
 
+        r = describe_this_host(c, &facts, reterr);
         if (r < 0)
                 return r;
-        *ret = json_object();
-        if (!*ret)
-                return -ENOMEM;
-        add_identity(*ret);
-        FACT(*ret, addresses, host_addresses());
-        add_scripts(*ret);
-        FACT(*ret, cluster_id, cluster_id());
-        add_config(*ret, &unit);
-        FACT(*ret, state_free_bytes, free_bytes(DHETCD_STATE_DIR));
-        add_unit(*ret, &unit);
-        add_proxy(*ret, &unit);
-        FACT(*ret, package_digest, package_digest());
-        FACT(*ret, listening, listening());
-        add_lock(*ret);
-        add_origin(*ret);
-        add_backup_directory(*ret);
-        return 0;
+
+        *ret = host_facts_write(&facts);
+        return *ret ? 0 : -ENOMEM;
 }

@@ -7,17 +7,16 @@
 #include <sys/stat.h>
 
 #include "basic/fs.h"
-#include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "describe.h"
 #include "disk/backup/backup-store.h"
 #include "disk/data-owner.h"
-#include "host/method.h"
-#include "protocol/host-facts.h"
 #include "protocol/job-kind.h"
+#include "protocol/job-record.h"
 #include "systemd/journal.h"
 
 #define JOURNAL_LINES 300U
@@ -25,128 +24,129 @@
 #define OWNERS_MAX 16U
 #define JOBS_MAX 64U
 
-static json_t *journal(void) {
+static void add_journal(HostFacts *facts) {
         _cleanup_strv_ char **lines = NULL;
 
-        if (journal_read_unit(DH_ETCD_UNIT, now_real() - JOURNAL_USEC, JOURNAL_LINES, &lines) < 0)
-                return json_array();
-        return json_from_strv(lines);
+        (void) (journal_read_unit(DH_ETCD_UNIT, now_real() - JOURNAL_USEC, JOURNAL_LINES, &lines) < 0);
+        facts->journal = pool_texts(&facts->pool, lines);
 }
 
-static json_t *job_facts(const char *id) {
+static JobFacts describe_job(Pool **pool, const char *id) {
         _cleanup_free_ char *path = format("%s/%s/job.json", DHETCD_JOBS_DIR, id);
-        _cleanup_json_ json_t *job = NULL;
+        _cleanup_(job_record_done) JobRecord job = {};
 
-        (void) (json_file_read(path, &job, NULL) < 0);
-        return json_pack("{ss ss ss}", "job", id, "state", json_get_string(job, "state") ?: "unreadable", "text",
-                         json_get_string(job, "text") ?: "");
+        if (!path || job_record_load(path, &job, NULL) < 0 || !job.state)
+                return (JobFacts){ pool_strdup(pool, id), "unreadable", "" };
+
+        return (JobFacts){ pool_strdup(pool, id), pool_strdup(pool, job.state), pool_strdup(pool, job.text ?: "") };
 }
 
-static json_t *open_jobs(void) {
+static void add_open_jobs(HostFacts *facts) {
         _cleanup_(closedirp) DIR *d = opendir(DHETCD_JOBS_DIR);
-        json_t *list = json_array();
+        JobFacts *list = pool_calloc(&facts->pool, JOBS_MAX, sizeof(JobFacts));
         struct dirent *e;
 
-        while (d && (e = readdir(d)) && json_array_size(list) < JOBS_MAX) {
+        while (list && d && (e = readdir(d)) && facts->n_open_jobs < JOBS_MAX) {
                 _cleanup_free_ char *open = format("%s/%s/open", DHETCD_JOBS_DIR, e->d_name),
                                     *lost_hosts = format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, e->d_name);
 
                 if (job_id_is_valid(e->d_name) && open && lost_hosts &&
                     (path_exists(open) > 0 || path_exists(lost_hosts) > 0))
-                        (void) json_array_append_new(list, job_facts(e->d_name));
+                        list[facts->n_open_jobs++] = describe_job(&facts->pool, e->d_name);
         }
-        return list;
+        facts->open_jobs = list;
 }
 
 /* ---- the data directory ---- */
 
 /* One entry of each owner is enough. */
 static int add_owner(int fd, const char *path, const struct stat *st, void *userdata) {
-        json_t *list = userdata, *owner;
-        size_t i;
+        HostFacts *facts = userdata;
 
-        json_array_foreach (list, i, owner)
-                if (*path && json_get_integer(owner, "uid", -1) == (json_int_t) st->st_uid &&
-                    json_get_integer(owner, "gid", -1) == (json_int_t) st->st_gid)
+        FOREACH_ITEM (owner, facts, data_owners)
+                if (*path && owner->uid == st->st_uid && owner->gid == st->st_gid)
                         return 0;
-        if (json_array_size(list) < OWNERS_MAX)
-                (void) json_array_append_new(list, json_pack("{ss sI sI}", "path", path, "uid", (json_int_t) st->st_uid,
-                                                             "gid", (json_int_t) st->st_gid));
+        if (facts->n_data_owners < OWNERS_MAX)
+                facts->data_owners[facts->n_data_owners++] =
+                        (OwnerFacts){ pool_text(&facts->pool, path), st->st_uid, st->st_gid };
         return 0;
 }
 
-static json_t *data_owners(const ConfigYaml *c) {
+static void add_data_owners(HostFacts *facts, const ConfigYaml *c) {
         _cleanup_free_ char *real = NULL;
-        json_t *list = json_array();
 
-        if (c && c->data_dir && untrusted_path_resolve(c->data_dir, &real, NULL) >= 0)
-                (void) (data_owner_each(real, add_owner, list, NULL) < 0); /* then what was found so far */
-        return list;
+        facts->data_owners = pool_calloc(&facts->pool, OWNERS_MAX, sizeof(OwnerFacts));
+        if (facts->data_owners && c && c->data_dir && untrusted_path_resolve(c->data_dir, &real, NULL) >= 0)
+                (void) (data_owner_each(real, add_owner, facts, NULL) < 0); /* then what was found so far */
 }
 
-static void add_data_parent(json_t *facts) {
+static void add_data_parent(HostFacts *facts) {
         struct stat st;
 
         if (stat(DH_ETCD_DATA_PARENT, &st) < 0)
                 return;
-        FACT(facts, data_parent.uid, json_integer((json_int_t) st.st_uid));
-        FACT(facts, data_parent.gid, json_integer((json_int_t) st.st_gid));
+        facts->data_parent.uid = (int64_t) st.st_uid;
+        facts->data_parent.gid = (int64_t) st.st_gid;
 }
 
 /* Of a user of this host alone: a name service may wait for a network, and we may not. */
-static json_t *etcd_uid(void) {
+static int64_t etcd_uid(void) {
         _cleanup_(fclosep) FILE *f = fopen("/etc/passwd", "re");
         const struct passwd *p;
 
         while (f && (p = fgetpwent(f)))
                 if (streq(p->pw_name, "etcd"))
-                        return json_integer((json_int_t) p->pw_uid);
-        return json_null();
+                        return p->pw_uid;
+        return -1;
 }
 
 /* ---- the rest ---- */
 
-static json_t *root_client_lacks(void) {
+static void add_root_client(HostFacts *facts) {
         static const char *const files[] = { "endpoints", "user", "password" };
-        json_t *list = json_array();
+        _cleanup_strv_ char **lacks = NULL;
 
         for (size_t i = 0; i < ELEMENTSOF(files); i++) {
                 _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, files[i]);
 
                 if (path && path_exists(path) <= 0)
-                        (void) json_array_append_new(list, json_string(files[i]));
+                        (void) (strv_append(&lacks, files[i]) < 0);
         }
-        return list;
+        facts->root_client_lacks = pool_texts(&facts->pool, lacks);
 }
 
-static void add_backup(json_t *facts) {
+static void add_backup(HostFacts *facts) {
         StoredBackup newest;
 
         backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
-        FACT(facts, backup.job, newest.usec > 0 ? json_string(newest.job) : NULL);
-        FACT(facts, backup.usec, json_integer((json_int_t) newest.usec));
-        FACT(facts, backup.proved, json_boolean(newest.proved));
-        FACT(facts, backup.nightly,
-             json_boolean(path_exists("/etc/systemd/system/timers.target.wants/dhetcd-backup.timer") > 0));
+        facts->backup.job = pool_text(&facts->pool, newest.usec > 0 ? newest.job : NULL);
+        facts->backup.usec = (int64_t) newest.usec;
+        facts->backup.proved = newest.proved;
+        facts->backup.nightly = path_exists("/etc/systemd/system/timers.target.wants/dhetcd-backup.timer") > 0;
 }
 
 int examine_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        int r = describe_run(c, ret, reterr);
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        int r;
 
+        r = describe_this_host(c, &facts, reterr);
         if (r < 0)
                 return r;
+
         if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
                 config = NULL;
-        FACT(*ret, journal, journal());
-        FACT(*ret, open_jobs, open_jobs());
-        FACT(*ret, data_owners, data_owners(config));
-        add_data_parent(*ret);
-        add_backup(*ret);
-        FACT(*ret, etcd_uid, etcd_uid());
-        FACT(*ret, root_client_lacks, root_client_lacks());
-        FACT(*ret, authority_files,
-             certificate_facts(config ? config->peer.trusted_ca_file : NULL,
-                               config ? config->client.trusted_ca_file : NULL));
-        return 0;
+        add_journal(&facts);
+        add_open_jobs(&facts);
+        add_data_owners(&facts, config);
+        add_data_parent(&facts);
+        add_backup(&facts);
+        add_root_client(&facts);
+        facts.etcd_uid = etcd_uid();
+        facts.authority_files =
+                describe_certificates(&facts.pool, config ? config->peer.trusted_ca_file : NULL,
+                                      config ? config->client.trusted_ca_file : NULL, &facts.n_authority_files);
+
+        *ret = host_facts_write(&facts);
+        return *ret ? 0 : -ENOMEM;
 }

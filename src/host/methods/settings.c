@@ -169,14 +169,14 @@ static int summarize(const char *text, size_t size, json_t **ret, char **reterr)
         return config_settings_summarize(values, ret);
 }
 
-void settings_add_facts(json_t *facts, const char *config_text, size_t size) {
+void settings_add_facts(HostFacts *facts, const char *config_text, size_t size) {
         _cleanup_free_ char *why = NULL;
         json_t *summary = NULL;
         int r = summarize(config_text, size, &summary, &why);
 
-        FACT(facts, config.all_settings, summary);
+        facts->config.all_settings = pool_take_json(&facts->pool, summary);
         if (r < 0 || why)
-                FACT(facts, config.settings_error, json_string(error_text(why, r)));
+                facts->config.settings_error = pool_text(&facts->pool, error_text(why, r));
 }
 
 /* ---- the method ---- */

@@ -16,26 +16,14 @@
 
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
 
-/* Returns the request's "clients" with the files that Configure would give them. Caller frees. */
-static int with_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
-        const SurveyRequest *request = &c->request.survey;
-        _cleanup_json_ json_t *clients = NULL;
+/* Returns the files that Configure would give the client folders. Caller frees. */
+static int find_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
         _cleanup_(configure_request_done) ConfigureRequest configure = {};
-        json_t *future;
+        const SurveyRequest *request = &c->request.survey;
         int r;
 
-        if (!request->clients)
+        if (!request->configure)
                 return 0;
-
-        clients = json_deep_copy(request->clients);
-        if (!clients)
-                return -ENOMEM;
-
-        (void) json_object_del(clients, "future");
-        if (!request->configure) {
-                *ret = TAKE_PTR(clients);
-                return 0;
-        }
         if (!c->job)
                 return fail(reterr, -EINVAL, "\"configure\" needs a job");
 
@@ -43,14 +31,7 @@ static int with_future_files(const Call *c, const Stage *kept, json_t **ret, cha
         if (r < 0)
                 return r;
 
-        r = clients_preview(c, kept, &configure, &future, reterr);
-        if (r < 0)
-                return r;
-        if (json_object_set_new(clients, "future", future) < 0)
-                return -ENOMEM;
-
-        *ret = TAKE_PTR(clients);
-        return 0;
+        return clients_preview(c, kept, &configure, ret, reterr);
 }
 
 /* The peers are tried as the user that etcd runs as, who may be the only one that can read its key. */
@@ -62,22 +43,28 @@ static const char *etcd_user(const UnitState *unit) {
 
 /* Returns the request for dhetcd-survey as text. Caller frees. */
 static int make_input(const Call *c, const Stage *kept, char **ret, char **reterr) {
-        _cleanup_json_ json_t *clients = NULL, *json = NULL;
+        _cleanup_json_ json_t *future = NULL, *json = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
         SurveyRequest request = c->request.survey;
+        SurveyFolders clients;
         int r;
 
-        r = with_future_files(c, kept, &clients, reterr);
-        if (r < 0)
-                return r;
+        if (request.clients) {
+                r = find_future_files(c, kept, &future, reterr);
+                if (r < 0)
+                        return r;
 
-        if (json_array_size(request.peers) > 0) {
+                clients = *request.clients;
+                clients.future = future;
+                request.clients = &clients;
+        }
+
+        if (request.n_peers > 0) {
                 r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
                 if (r < 0)
                         return r;
         }
 
-        request.clients = clients;
         request.configure = NULL;
         request.etcd_user = etcd_user(&unit);
         json = survey_request_write(&request);

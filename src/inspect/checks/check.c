@@ -90,11 +90,12 @@ void finding_message(Finding *f, const char *message, ...) {
         va_end(ap);
 }
 
-void finding_fix(Finding *f, json_t *fix) {
-        if (f)
-                f->fix = fix;
-        else
-                json_decref(fix);
+void finding_fix(Finding *f, const FindingFix *fix) {
+        _cleanup_free_ FindingFix *copy = malloc(sizeof(FindingFix));
+        _cleanup_json_ json_t *json = finding_fix_write(fix);
+
+        if (f && copy && finding_fix_read(json, copy, NULL) >= 0)
+                f->fix = TAKE_PTR(copy);
 }
 
 const char *shell_word(const char *s, const char *otherwise) {
@@ -113,7 +114,9 @@ void findings_done(Findings *findings) {
                 free(f->command);
                 free(f->where);
                 free(f->message);
-                json_decref(f->fix);
+                if (f->fix)
+                        finding_fix_done(f->fix);
+                free(f->fix);
                 free(f);
         }
         json_decref(TAKE_PTR(findings->baseline));
@@ -139,16 +142,27 @@ char *finding_to_message(const Finding *f) {
         return format("%s. %s. Run: %s", what, f->check->cause, f->command);
 }
 
+FindingRecord finding_to_record(const Finding *f) {
+        return (FindingRecord){
+                .id = f->check->id,
+                .severity = f->check->severity,
+                .host = f->host,
+                .cause = f->check->cause,
+                .evidence = f->evidence,
+                .command = f->command,
+                .where = f->where,
+                .fixable = f->fix,
+                .fix = f->fix,
+        };
+}
+
 json_t *findings_to_json(const Findings *findings) {
         _cleanup_json_ json_t *list = json_array();
 
         for (const Finding *f = findings->first; f; f = f->next) {
-                json_t *one = json_pack("{ss ss ss? ss ss ss? ss? sb sO?}", "id", f->check->id, "severity",
-                                        f->check->severity, "host", f->host, "cause", f->check->cause, "evidence",
-                                        f->evidence, "command", f->command, "where", f->where, "fixable",
-                                        f->fix != NULL, "fix", f->fix);
+                FindingRecord record = finding_to_record(f);
 
-                if (json_array_append_new(list, one) < 0)
+                if (json_array_append_new(list, finding_record_write(&record)) < 0)
                         return NULL;
         }
         return TAKE_PTR(list);
@@ -163,7 +177,7 @@ static void run_check(Examiner *e) {
                 e->check->once(e);
 
         FOREACH_VIEW_HOST (h, v)
-                if (e->check->host && json_is_object(h->facts.answer))
+                if (e->check->host && host_facts_known(&h->facts))
                         e->check->host(e, h);
 
         FOREACH_VIEW_MEMBER (m, v) {

@@ -5,6 +5,7 @@
  * what its findings mean at each moment. */
 
 #include "inspect/view.h"
+#include "protocol/finding.h"
 
 typedef enum Moment {
         MOMENT_PREFLIGHT, /* before nodes are added */
@@ -54,7 +55,7 @@ struct Finding {
         char *evidence;
         char *command, *where; /* the fix, or NULL; and its host, NULL for this one */
         char *message;         /* what a job says, where that is not made of the other texts */
-        json_t *fix;           /* what "doctor --fix" needs; NULL: it is not fixable */
+        FindingFix *fix;       /* what "doctor --fix" needs; NULL: it is not fixable */
         int error;
         bool known; /* the baseline has it */
 };
@@ -73,6 +74,8 @@ int checks_run(const View *v, Moment moment, const json_t *baseline, Findings *r
 bool finding_refuses(const Finding *f, Moment moment);
 /* Returns the finding as a job reports it: host, cause and next command. Caller frees; NULL on OOM. */
 char *finding_to_message(const Finding *f);
+/* Returns the record of a finding, which borrows from it. */
+FindingRecord finding_to_record(const Finding *f);
 /* Returns the array that dhetcd-doctor(1) describes; NULL on OOM. */
 json_t *findings_to_json(const Findings *findings);
 
@@ -92,7 +95,7 @@ struct Examiner {
 Finding *finding_add(Examiner *e, const char *host, const char *subject, const char *evidence, ...) _printf_(4, 5);
 void finding_command(Finding *f, const char *where, const char *command, ...) _printf_(3, 4);
 void finding_message(Finding *f, const char *message, ...) _printf_(2, 3);
-void finding_fix(Finding *f, json_t *fix); /* takes ownership */
+void finding_fix(Finding *f, const FindingFix *fix); /* copies it */
 
 /* Add a key to the new baseline, and look one up in the old one. Parts may be NULL. */
 void examiner_note(Examiner *e, const char *kind, const char *host, const char *subject);

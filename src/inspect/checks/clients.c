@@ -18,19 +18,21 @@ typedef struct Faults {
         json_t *known;
 } Faults;
 
-static bool is_foreign(const View *v, const ViewEndpoint *endpoint) {
-        if (!v->cluster.list || endpoint->cluster_id == 0)
+static bool is_foreign(const View *v, const EndpointResult *endpoint) {
+        uint64_t cluster_id = etcd_id_from_text(endpoint->cluster_id),
+                 member_id = etcd_id_from_text(endpoint->member_id);
+
+        if (!v->cluster.list || cluster_id == 0)
                 return false;
 
-        return endpoint->cluster_id != v->cluster.list->cluster_id ||
-               (endpoint->member_id != 0 && !view_member_by_id(v, endpoint->member_id));
+        return cluster_id != v->cluster.list->cluster_id || (member_id != 0 && !view_member_by_id(v, member_id));
 }
 
-static bool endpoint_works(const View *v, const ViewEndpoint *endpoint) {
+static bool endpoint_works(const View *v, const EndpointResult *endpoint) {
         return !endpoint->skipped && !endpoint->error && !is_foreign(v, endpoint);
 }
 
-static const ViewMember *member_of_endpoint(const View *v, const ViewEndpoint *endpoint) {
+static const ViewMember *member_of_endpoint(const View *v, const EndpointResult *endpoint) {
         char address[ADDRESS_MAX];
         uint16_t port;
 
@@ -38,24 +40,24 @@ static const ViewMember *member_of_endpoint(const View *v, const ViewEndpoint *e
 }
 
 /* An endpoint that is silent, and not at a member's address, is left over. Clients pass over it. */
-static bool is_left_over(const View *v, const ViewEndpoint *endpoint) {
+static bool is_left_over(const View *v, const EndpointResult *endpoint) {
         return endpoint->error && endpoint->silent && !member_of_endpoint(v, endpoint);
 }
 
-static bool has_working_endpoint(const View *v, const ViewClient *client) {
+static bool has_working_endpoint(const View *v, const ClientResult *client) {
         for (size_t i = 0; i < client->n_endpoints; i++)
                 if (endpoint_works(v, client->endpoints + i))
                         return true;
         return false;
 }
 
-static bool folder_works(const View *v, const ViewClient *client) {
+static bool folder_works(const View *v, const ClientResult *client) {
         return !client->error && !client->login_error && has_working_endpoint(v, client);
 }
 
 /* A job does not have to mend a folder that did not work before it. Nor does a folder count that a new node got from
  * the package, unless it worked on some host. */
-static bool was_dead(const Examiner *e, const ViewHost *h, const ViewClient *client) {
+static bool was_dead(const Examiner *e, const ViewHost *h, const ClientResult *client) {
         bool new_node = h->role == ROLE_JOINING || h->role == ROLE_JOINED;
 
         if (new_node)
@@ -64,7 +66,7 @@ static bool was_dead(const Examiner *e, const ViewHost *h, const ViewClient *cli
 }
 
 /* `subject` names the fault in the baseline; `text` is taken. */
-static void add_fault(Faults *faults, const ViewClient *client, const char *subject, char *text) {
+static void add_fault(Faults *faults, const ClientResult *client, const char *subject, char *text) {
         _cleanup_free_ char *taken = text, *key = format("%s %s", client->folder, subject);
         Examiner *e = faults->examiner;
         const char *address = faults->host->address;
@@ -104,7 +106,7 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
         }
 }
 
-static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faults *faults, const ViewClient *client),
+static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faults *faults, const ClientResult *client),
                             const char *advice) {
         _cleanup_json_ json_t *folders = json_object(), *known = json_object();
         Faults faults = { e, h, folders, known };
@@ -118,7 +120,7 @@ static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faul
 
 /* ---- broken ---- */
 
-static void examine_broken(Faults *faults, const ViewClient *client) {
+static void examine_broken(Faults *faults, const ClientResult *client) {
         Examiner *e = faults->examiner;
         bool any_works = has_working_endpoint(e->view, client);
 
@@ -132,11 +134,11 @@ static void examine_broken(Faults *faults, const ViewClient *client) {
         if (client->login_error)
                 add_fault(faults, client, "login", format("the login fails (%s)", client->login_error));
 
-        for (const ViewEndpoint *at = client->endpoints; at < client->endpoints + client->n_endpoints; at++) {
+        FOREACH_ITEM (at, client, endpoints) {
                 if (is_foreign(e->view, at))
                         add_fault(faults, client, at->url,
                                   format("%s answers for cluster %" PRIx64 ", and is not a member of this one", at->url,
-                                         at->cluster_id));
+                                         etcd_id_from_text(at->cluster_id)));
                 else if (at->error && !(any_works && is_left_over(e->view, at)))
                         add_fault(faults, client, at->url, format("%s cannot be used (%s)", at->url, at->error));
         }
@@ -150,10 +152,10 @@ void check_clients_broken(Examiner *e, const ViewHost *h) {
 
 /* ---- out of date ---- */
 
-static void examine_left_over(Faults *faults, const ViewClient *client) {
+static void examine_left_over(Faults *faults, const ClientResult *client) {
         const View *v = faults->examiner->view;
 
-        for (const ViewEndpoint *at = client->endpoints; at < client->endpoints + client->n_endpoints; at++)
+        FOREACH_ITEM (at, client, endpoints)
                 if (is_left_over(v, at) && has_working_endpoint(v, client))
                         add_fault(faults, client, at->url,
                                   format("%s is not the address of a member, and does not answer", at->url));
@@ -164,19 +166,20 @@ void check_clients_left_over(Examiner *e, const ViewHost *h) {
 }
 
 /* An endpoint with a name or a load balancer's address may stand for any member, unless etcd says who answers. */
-static bool may_reach(const View *v, const ViewClient *client, const ViewMember *m) {
-        for (const ViewEndpoint *at = client->endpoints; at < client->endpoints + client->n_endpoints; at++) {
+static bool may_reach(const View *v, const ClientResult *client, const ViewMember *m) {
+        FOREACH_ITEM (at, client, endpoints) {
                 const ViewMember *named = member_of_endpoint(v, at);
 
-                if (named == m || at->member_id == m->id)
+                if (named == m || etcd_id_from_text(at->member_id) == m->id)
                         return true;
-                if (!named && !is_left_over(v, at) && (at->member_id == 0 || client->n_endpoints == 1))
+                if (!named && !is_left_over(v, at) &&
+                    (etcd_id_from_text(at->member_id) == 0 || client->n_endpoints == 1))
                         return true;
         }
         return false;
 }
 
-static void examine_incomplete(Faults *faults, const ViewClient *client) {
+static void examine_incomplete(Faults *faults, const ClientResult *client) {
         const Examiner *e = faults->examiner;
 
         if (!folder_works(e->view, client))

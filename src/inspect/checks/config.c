@@ -99,7 +99,7 @@ void check_config_list(Examiner *e, const ViewMember *m, const HostFacts *facts)
         finding_command(f, m->address, "grep -A1 '^initial-cluster:' %s # must be: %s", DH_ETCD_CONFIG,
                         shell_word(right, "the members"));
         if (right && member_works(m) && !m->learner)
-                finding_fix(f, json_pack("{ss}", "initial-cluster", right));
+                finding_fix(f, &(FindingFix){ .initial_cluster = right });
 }
 
 void check_config_state(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -112,7 +112,7 @@ void check_config_state(Examiner *e, const ViewMember *m, const HostFacts *facts
         f = finding_add(e, m->address, NULL, "%s: initial-cluster-state: %s", DH_ETCD_CONFIG, state);
         finding_command(f, m->address, "sed -i 's/^initial-cluster-state:.*/initial-cluster-state: new/' %s",
                         DH_ETCD_CONFIG);
-        finding_fix(f, json_pack("{ss}", "initial-cluster-state", "new"));
+        finding_fix(f, &(FindingFix){ .initial_cluster_state = "new" });
 }
 
 /* ---- a member's own keys ---- */

@@ -46,7 +46,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
         const char *script;
         json_t *present;
 
-        if (!json_has_string(facts->addresses, h->address)) {
+        if (!strv_contains(facts->addresses, h->address)) {
                 finding_add(e, h->address, NULL,
                             "the host that answers at this address (%s) does not have the address itself",
                             facts->hostname ?: "unnamed");
@@ -61,8 +61,8 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                         return;
                 }
 
-        if (json_array_size(facts->obstacles) > 0)
-                finding_add(e, h->address, NULL, "%s", json_string_value(json_array_get(facts->obstacles, 0)) ?: "");
+        if (strv_length(facts->obstacles) > 0)
+                finding_add(e, h->address, NULL, "%s", facts->obstacles[0]);
         else if (facts->vendor_scripts_refused)
                 finding_add(e, h->address, NULL, "%s", facts->vendor_scripts_refused);
 }
@@ -82,7 +82,7 @@ void check_clock(Examiner *e, const ViewHost *h) {
 }
 
 void check_root_client(Examiner *e, const ViewHost *h) {
-        const char *file = json_string_value(json_array_get(h->facts.root_client_lacks, 0));
+        const char *file = h->facts.root_client_lacks ? h->facts.root_client_lacks[0] : NULL;
         const ViewMember *m = view_member_at(e->view, h->address);
         Finding *f;
 
@@ -142,8 +142,8 @@ void check_admin_differs(Examiner *e, const ViewHost *h) {
 /* ---- jobs ---- */
 
 /* The job that runs the checks is open too, and has changed nothing that they look for. */
-static bool is_other_job(const View *v, const json_t *job) {
-        return !v->job.id || !streq(json_get_string(job, "job"), v->job.id);
+static bool is_other_job(const View *v, const JobFacts *job) {
+        return !v->job.id || !streq(job->job, v->job.id);
 }
 
 bool a_job_may_be_at_work(const View *v) {
@@ -151,10 +151,17 @@ bool a_job_may_be_at_work(const View *v) {
                 if (h->facts.lock.job && !view_facts(v, h->facts.lock.coordinator))
                         return true;
 
-                for (size_t i = 0; i < json_array_size(h->facts.open_jobs); i++)
-                        if (is_other_job(v, json_array_get(h->facts.open_jobs, i)))
+                FOREACH_ITEM (job, &h->facts, open_jobs)
+                        if (is_other_job(v, job))
                                 return true;
         }
+        return false;
+}
+
+static bool has_open_job(const HostFacts *facts, const char *id) {
+        FOREACH_ITEM (job, facts, open_jobs)
+                if (streq(job->job, id))
+                        return true;
         return false;
 }
 
@@ -163,7 +170,7 @@ void check_lock_left(Examiner *e, const ViewHost *h) {
         const HostFacts *there = view_facts(e->view, coordinator);
         Finding *f;
 
-        if (!id || (there && json_find(there->open_jobs, "job", id)))
+        if (!id || (there && has_open_job(there, id)))
                 return;
 
         f = finding_add(e, h->address, NULL, "job %s of %s has locked this host, %s (%s/lock.json)", id,
@@ -177,23 +184,19 @@ void check_lock_left(Examiner *e, const ViewHost *h) {
 
         finding_command(f, h->address, "busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s %s",
                         shell_word(id, "JOB"));
-        finding_fix(f, json_pack("{ss ss}", "job", id, "coordinator", coordinator));
+        finding_fix(f, &(FindingFix){ .job = id, .coordinator = coordinator });
 }
 
 /* A job that has ended, and waits only for a host to return, is in neither state. */
 static void report_jobs(Examiner *e, const ViewHost *h, const char *state, const char *other_state, const char *verb) {
-        json_t *job;
-        size_t i;
-
-        json_array_foreach (h->facts.open_jobs, i, job) {
-                const char *id = json_get_string(job, "job"), *found = json_get_string(job, "state");
+        FOREACH_ITEM (job, &h->facts, open_jobs) {
+                const char *id = job->job, *found = job->state;
                 Finding *f;
 
                 if (!is_other_job(e->view, job) || (!streq(found, state) && !streq(found, other_state)))
                         continue;
 
-                f = finding_add(e, h->address, id, "job %s is %s: %s", id ?: "?", found,
-                                json_get_string(job, "text") ?: "");
+                f = finding_add(e, h->address, id, "job %s is %s: %s", id, found, job->text ?: "");
                 finding_command(f, h->address, "dhetcd %s %s", verb, shell_word(id, "JOB"));
         }
 }
@@ -217,14 +220,11 @@ void add_unchecked(Examiner *e, const char *host, const char *what, const char *
 }
 
 void check_survey_failed(Examiner *e, const ViewHost *h) {
-        json_t *failure;
-        size_t i;
-
         if (h->role == ROLE_LEFT)
                 return;
 
-        if (h->survey.error)
-                add_unchecked(e, h->address, "its clients and peers", h->survey.error);
-        json_array_foreach (h->survey.failures, i, failure)
-                add_unchecked(e, h->address, "some of its files and connections", json_string_value(failure) ?: "?");
+        if (h->survey_error)
+                add_unchecked(e, h->address, "its clients and peers", h->survey_error);
+        STRV_FOREACH (failure, h->survey.failures)
+                add_unchecked(e, h->address, "some of its files and connections", *failure);
 }

@@ -12,7 +12,7 @@ void check_cluster_silent(Examiner *e) {
         const ViewHost *own = view_this_host(e->view);
         Finding *f;
 
-        if (e->view->cluster.source == LIST_OF_QUORUM || (own && json_array_size(own->facts.root_client_lacks) > 0))
+        if (e->view->cluster.source == LIST_OF_QUORUM || (own && strv_length(own->facts.root_client_lacks) > 0))
                 return;
 
         f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member returns the member list");
@@ -195,7 +195,7 @@ void check_dead_learner(Examiner *e, const ViewMember *m, const HostFacts *facts
         advise_member_remove(e, f, m);
         if (e->view->cluster.source == LIST_OF_QUORUM && never && !has_data(facts) && !unit_is_running(facts) &&
             !a_job_may_be_at_work(e->view))
-                finding_fix(f, json_pack("{so}", "member", json_sprintf("%" PRIx64, m->id)));
+                finding_fix(f, &(FindingFix){ .member = ID_TEXT(m->id) });
 }
 
 void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts) {

@@ -11,7 +11,7 @@ static bool has_not_started(const View *v, const ViewHost *h) {
         return h && h->role == ROLE_JOINING && !(m && m->health > MEMBER_OTHER);
 }
 
-static const ViewHost *host_of_peer(const View *v, const ViewPeer *peer, uint16_t *ret_port) {
+static const ViewHost *host_of_peer(const View *v, const PeerResult *peer, uint16_t *ret_port) {
         char address[ADDRESS_MAX];
 
         return address_from_url(peer->url, address, ret_port) >= 0 ? view_host(v, address) : NULL;
@@ -19,7 +19,7 @@ static const ViewHost *host_of_peer(const View *v, const ViewPeer *peer, uint16_
 
 /* Before a new node has started, the way to and from it is tried without TLS. */
 void check_new_node_paths(Examiner *e, const ViewHost *h) {
-        for (const ViewPeer *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++) {
+        for (const PeerResult *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++) {
                 uint16_t port;
                 const ViewHost *to = host_of_peer(e->view, peer, &port);
 
@@ -40,7 +40,7 @@ void check_peers(Examiner *e, const ViewHost *h) {
         if (has_not_started(e->view, h))
                 return;
 
-        for (const ViewPeer *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++) {
+        for (const PeerResult *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++) {
                 uint16_t port;
                 Finding *f;
 

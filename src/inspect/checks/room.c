@@ -83,8 +83,8 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
 /* A new node holds the database twice while it receives it. */
 void check_new_node_room(Examiner *e, const ViewHost *h) {
         const char *id = e->view->job.vendor_cluster_id ?: "";
-        const json_t *place = json_object_get(h->facts.data_directories, id);
-        uint64_t free_bytes = bytes_of(json_get_integer(place, "free_bytes", h->facts.data_parent_free_bytes));
+        DirectoryFacts place = host_facts_directory(&h->facts, id);
+        uint64_t free_bytes = bytes_of(place.free_bytes >= 0 ? place.free_bytes : h->facts.data_parent_free_bytes);
         uint64_t needed = 2 * view_db_size(e->view) + NEW_NODE_MARGIN;
 
         if (h->role == ROLE_JOINING && free_bytes < needed)
@@ -92,7 +92,8 @@ void check_new_node_room(Examiner *e, const ViewHost *h) {
                         e, h->address, NULL,
                         "%" PRIu64 " MiB are free for etcd's data, and %" PRIu64
                         " MiB are needed. Free some space on the file system of %s%s%s; on that host, see \"df -h\"",
-                        free_bytes / MIB, needed / MIB, DH_ETCD_DATA_PARENT, place ? "/" : "", place ? id : "");
+                        free_bytes / MIB, needed / MIB, DH_ETCD_DATA_PARENT, place.state ? "/" : "",
+                        place.state ? id : "");
 }
 
 void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {

@@ -41,14 +41,12 @@ void check_learner_data(Examiner *e, const ViewMember *m, const HostFacts *facts
  * from a little before the text on. */
 static Finding *find_in_journal(Examiner *e, const ViewHost *h, const char *text) {
         const char *found = NULL;
-        json_t *line;
-        size_t i;
 
         if (streq(h->facts.unit.load_state, "not-found") || member_works(view_member_at(e->view, h->address)))
                 return NULL;
 
-        json_array_foreach (h->facts.journal, i, line) {
-                const char *whole = json_string_value(line), *at = whole ? strstr(whole, text) : NULL;
+        STRV_FOREACH (line, h->facts.journal) {
+                const char *whole = *line, *at = strstr(whole, text);
 
                 if (at)
                         found = at - whole > LINE_CONTEXT ? at - LINE_CONTEXT : whole;
@@ -65,7 +63,7 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
         const char *path = shell_word(h->facts.data_directory.path, "DATA-DIR");
 
         /* Old members that knock at a rescued or restored one make it log a mismatch too. Its data is the right one. */
-        if (h->facts.origin.job && json_array_size(h->facts.origin.left_out) > 0 &&
+        if (h->facts.origin.job && strv_length(h->facts.origin.left_out) > 0 &&
             streq(h->facts.unit.active_state, "active"))
                 return;
 
@@ -76,22 +74,19 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
 }
 
 /* Returns "PATH belongs to UID:GID" of the first entry that has another owner, or NULL. */
-static char *find_wrong_owner(const HostFacts *facts, json_int_t uid, json_int_t gid) {
+static char *find_wrong_owner(const HostFacts *facts, int64_t uid, int64_t gid) {
         const char *path = facts->data_directory.path ?: "";
-        json_t *owner;
-        size_t i;
 
-        json_array_foreach (facts->data_owners, i, owner) {
-                long long found_uid = json_get_integer(owner, "uid", -1),
-                          found_gid = json_get_integer(owner, "gid", -1);
-                const char *below = json_get_string(owner, "path") ?: "";
+        FOREACH_ITEM (owner, facts, data_owners) {
+                long long found_uid = owner->uid, found_gid = owner->gid;
+                const char *below = owner->path;
 
                 /* etcd gives the files below its directory the group that it runs with. */
                 if (found_uid != uid || (!*below && found_gid != gid))
                         return format("%s%s%s belongs to %lld:%lld", path, *below ? "/" : "", below, found_uid,
                                       found_gid);
         }
-        if (facts->data_parent.uid >= 0 && json_array_size(facts->data_owners) > 0 &&
+        if (facts->data_parent.uid >= 0 && facts->n_data_owners > 0 &&
             (facts->data_parent.uid != uid || facts->data_parent.gid != gid))
                 return format("%s belongs to %lld:%lld", DH_ETCD_DATA_PARENT, (long long) facts->data_parent.uid,
                               (long long) facts->data_parent.gid);
@@ -113,7 +108,7 @@ void check_data_owner(Examiner *e, const ViewHost *h) {
                         (long long) h->facts.etcd_uid, h->admin.gid);
         finding_command(f, h->address, "chown etcd:%u %s; chown -R etcd:%u %s", h->admin.gid, DH_ETCD_DATA_PARENT,
                         h->admin.gid, shell_word(h->facts.data_directory.path, "DATA-DIR"));
-        finding_fix(f, json_object());
+        finding_fix(f, &(FindingFix){});
 }
 
 /* ---- the unit ---- */
@@ -194,7 +189,7 @@ static bool unit_is_active(const HostFacts *facts) {
 
 void check_node_in_use(Examiner *e, const ViewHost *h) {
         const char *id = e->view->job.vendor_cluster_id ?: "";
-        const json_t *place = json_object_get(h->facts.data_directories, id);
+        DirectoryFacts place = host_facts_directory(&h->facts, id);
 
         if (h->role != ROLE_JOINING)
                 return;
@@ -204,7 +199,7 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
                             DH_ETCD_UNIT, DH_ETCD_UNIT);
         else if (h->facts.data_directory.refused)
                 finding_add(e, h->address, NULL, "%s", h->facts.data_directory.refused);
-        else if (streq(json_get_string(place, "state"), "in-use") && !e->view->job.move_data_aside)
+        else if (streq(place.state, "in-use") && !e->view->job.move_data_aside)
                 finding_add(e, h->address, NULL,
                             "the data directory %s/%s is not empty, so etcd would not join (see Troubleshooting on the "
                             "vendor's page). Check its contents, or add the node with --move-data-aside",
@@ -212,12 +207,10 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
 }
 
 void check_port_in_use(Examiner *e, const ViewHost *h) {
-        long long port = json_integer_value(json_array_get(h->facts.listening, 0));
+        uint16_t port = host_facts_listens(&h->facts, DH_ETCD_CLIENT_PORT) ? DH_ETCD_CLIENT_PORT : DH_ETCD_PEER_PORT;
 
-        if (h->role == ROLE_JOINING && (port == DH_ETCD_CLIENT_PORT || port == DH_ETCD_PEER_PORT) &&
-            !unit_is_active(&h->facts))
-                finding_add(
-                        e, h->address, NULL,
-                        "port %lld is already in use. On that host, find the process with \"ss -lptn 'sport = :%lld'\"",
-                        port, port);
+        if (h->role == ROLE_JOINING && host_facts_listens(&h->facts, port) && !unit_is_active(&h->facts))
+                finding_add(e, h->address, NULL,
+                            "port %u is already in use. On that host, find the process with \"ss -lptn 'sport = :%u'\"",
+                            port, port);
 }

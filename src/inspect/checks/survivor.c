@@ -50,7 +50,7 @@ static bool examine_config(Examiner *e, const ViewHost *h) {
                 return false;
         }
         if (address_from_url(facts->config.initial_advertise_peer_urls, address, &port) >= 0 &&
-            !json_has_string(facts->addresses, address)) {
+            !strv_contains(facts->addresses, address)) {
                 refuse(finding_add(e, h->address, NULL, "%s belongs to another host: %s is not an address of this one",
                                    DH_ETCD_CONFIG, address),
                        h, -EUCLEAN);
@@ -190,7 +190,7 @@ static bool runs_old_member(const HostFacts *current, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
         const char *peer_url = facts->config.initial_advertise_peer_urls;
 
-        if (!json_has_string(current->origin.left_out, h->address) || facts->origin.usec >= current->origin.usec)
+        if (!strv_contains(current->origin.left_out, h->address) || facts->origin.usec >= current->origin.usec)
                 return false;
         if (!streq(facts->unit.active_state, "active") && !streq(facts->unit.active_state, "activating"))
                 return false;

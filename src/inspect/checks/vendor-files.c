@@ -33,19 +33,17 @@ static void report_package(Examiner *e, const ViewHost *h, const char *what, con
 /* An endpoint with a name may stand for any member. */
 void check_package(Examiner *e, const ViewHost *h) {
         _cleanup_json_ json_t *addresses = json_array();
-        const json_t *endpoints = h->survey.package.endpoints;
+        char *const *endpoints = h->survey.package.endpoints;
         bool has_names = false;
-        json_t *url;
-        size_t i;
 
-        if (json_array_size(endpoints) == 0 || !is_settled(e->view))
+        if (strv_length(endpoints) == 0 || !is_settled(e->view))
                 return;
 
-        json_array_foreach (endpoints, i, url) {
+        STRV_FOREACH (url, endpoints) {
                 char address[ADDRESS_MAX];
                 uint16_t port;
 
-                if (address_from_url(json_string_value(url) ?: "", address, &port) < 0) {
+                if (address_from_url(*url, address, &port) < 0) {
                         has_names = true;
                         continue;
                 }
@@ -62,37 +60,30 @@ void check_package(Examiner *e, const ViewHost *h) {
 /* ---- cluster.cnf ---- */
 
 /* A host may have several addresses, and the installer may know it by another one than etcd. */
-static bool names_member(const View *v, const json_t *node, const ViewMember *m) {
+static bool names_member(const View *v, const CnfEtcdNode *node, const ViewMember *m) {
         const HostFacts *facts = view_facts(v, m->address);
-        json_t *address;
-        size_t i;
 
-        json_array_foreach (json_object_get(node, "addresses"), i, address)
-                if (streq(json_string_value(address), m->address) ||
-                    (facts && json_has_string(facts->addresses, json_string_value(address))))
+        STRV_FOREACH (address, node->addresses)
+                if (streq(*address, m->address) || (facts && strv_contains(facts->addresses, *address)))
                         return true;
         return false;
 }
 
-static bool is_resolved(const json_t *node) {
-        return json_array_size(json_object_get(node, "addresses")) > 0;
-}
-
-static const json_t *find_unresolved(const json_t *nodes) {
-        for (size_t i = 0; i < json_array_size(nodes); i++)
-                if (!is_resolved(json_array_get(nodes, i)))
-                        return json_array_get(nodes, i);
+static const CnfEtcdNode *find_unresolved(const SurveyAnswer *survey) {
+        FOREACH_ITEM (node, survey, cnf_nodes)
+                if (strv_length(node->addresses) == 0)
+                        return node;
         return NULL;
 }
 
-static bool lists_member(const View *v, const json_t *nodes, const ViewMember *m) {
-        for (size_t i = 0; i < json_array_size(nodes); i++)
-                if (names_member(v, json_array_get(nodes, i), m))
+static bool lists_member(const View *v, const SurveyAnswer *survey, const ViewMember *m) {
+        FOREACH_ITEM (node, survey, cnf_nodes)
+                if (names_member(v, node, m))
                         return true;
         return false;
 }
 
-static bool is_member(const View *v, const json_t *node) {
+static bool is_member(const View *v, const CnfEtcdNode *node) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (member_address(m) && names_member(v, node, m))
                         return true;
@@ -145,7 +136,7 @@ static const ViewHost *host_with_cnf(const View *v) {
         const ViewHost *found = NULL;
 
         FOREACH_VIEW_HOST (h, v) {
-                if (!json_is_array(h->survey.cnf.nodes) && !h->survey.cnf.error)
+                if (!h->survey.cnf_nodes && !h->survey.cnf_error)
                         continue;
                 if (h->this_host || (!found && is_host_of_member(v, h)))
                         found = h;
@@ -155,22 +146,20 @@ static const ViewHost *host_with_cnf(const View *v) {
 
 void check_cnf(Examiner *e, const ViewHost *h) {
         _cleanup_strv_ char **strangers = NULL, **missing = NULL;
-        const json_t *nodes = h->survey.cnf.nodes;
-        json_t *node;
-        size_t i;
+        const SurveyAnswer *survey = &h->survey;
 
-        if (!json_is_array(nodes) || !is_settled(e->view) || h != host_with_cnf(e->view))
+        if (!survey->cnf_nodes || !is_settled(e->view) || h != host_with_cnf(e->view))
                 return;
 
-        json_array_foreach (nodes, i, node) {
-                const char *address = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
+        FOREACH_ITEM (node, survey, cnf_nodes) {
+                const char *address = node->addresses ? node->addresses[0] : NULL;
 
                 if (address && !is_member(e->view, node) && strv_append(&strangers, shell_word(address, "ADDRESS")) < 0)
                         e->out_of_memory = true;
         }
 
         FOREACH_VIEW_MEMBER (m, e->view) {
-                if (find_unresolved(nodes) || !is_started_voter(m) || lists_member(e->view, nodes, m))
+                if (find_unresolved(survey) || !is_started_voter(m) || lists_member(e->view, survey, m))
                         continue;
                 if (strv_append(&missing, m->address) < 0)
                         e->out_of_memory = true;
@@ -179,7 +168,7 @@ void check_cnf(Examiner *e, const ViewHost *h) {
 }
 
 void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
-        const json_t *unresolved = find_unresolved(h->survey.cnf.nodes);
+        const CnfEtcdNode *unresolved = find_unresolved(&h->survey);
         _cleanup_free_ char *why = NULL;
 
         if (h->survey.package.error)
@@ -187,12 +176,11 @@ void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
         if (h != host_with_cnf(e->view))
                 return;
 
-        if (h->survey.cnf.error)
-                add_unchecked(e, h->address, CNF_INSTALLED, h->survey.cnf.error);
+        if (h->survey.cnf_error)
+                add_unchecked(e, h->address, CNF_INSTALLED, h->survey.cnf_error);
         if (!unresolved)
                 return;
 
-        why = format("the name of its etcd node %s does not resolve on that host",
-                     SHORT(json_get_string(unresolved, "host") ?: "?"));
+        why = format("the name of its etcd node %s does not resolve on that host", SHORT(unresolved->host ?: "?"));
         add_unchecked(e, h->address, CNF_INSTALLED, why ?: "a name does not resolve");
 }

@@ -64,7 +64,7 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
 
 static int call_generator(Work *w, char **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
-        _cleanup_json_ json_t *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
         if (!nodes)
@@ -77,7 +77,7 @@ static int call_generator(Work *w, char **reterr) {
         const GenerateRequest request = {
                 .servers = nodes,
                 .cluster_id = w->roster.cluster_id,
-                .membership = membership,
+                .membership = &membership,
         };
         return host_generate(work_this_host(w)->client, w->job, step_generate.name, &request,
                              w->config->step_timeout_usec, reterr);

@@ -202,20 +202,18 @@ static int unpack_if_needed(Work *w, char **reterr) {
 
 /* Returns 1 if every member accepts the node's certificate in a handshake, else 0. */
 static int members_accept(Work *w, Host *node, char **reterr) {
-        _cleanup_(view_survey_done) ViewSurvey survey = {};
-        _cleanup_json_ json_t *peers = json_array();
-        size_t accepted = 0;
-        json_t *answer;
+        _cleanup_(survey_answer_done) SurveyAnswer survey = {};
+        _cleanup_free_ SurveyPeer *peers = calloc(w->roster.n_hosts, sizeof(SurveyPeer));
+        size_t n = 0, accepted = 0;
         int r;
 
+        if (!peers)
+                return -ENOMEM;
+
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                (void) json_array_append_new(peers, json_pack("{ss sb}", "url", h->peer_url, "tls", 1));
+                peers[n++] = (SurveyPeer){ .url = h->peer_url, .tls = true };
 
-        r = host_survey(node->client, NULL, &(SurveyRequest){ .peers = peers }, &answer, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_survey_read(answer, &survey);
+        r = host_survey(node->client, NULL, &(SurveyRequest){ .peers = peers, .n_peers = n }, &survey, reterr);
         if (r < 0)
                 return r;
 

@@ -108,7 +108,8 @@ static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
 
 /* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
 static int unpack_apply(void *world, char **reterr) {
-        _cleanup_json_ json_t *settings = NULL, *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
+        _cleanup_json_ json_t *settings = NULL;
         Work *w = world;
         const Host *source = settings_source(w);
         int r;
@@ -127,7 +128,7 @@ static int unpack_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = on_hosts_with(w, NULL, prepare_host, &(UnpackRequest){ .settings = settings, .membership = membership },
+        r = on_hosts_with(w, NULL, prepare_host, &(UnpackRequest){ .settings = settings, .membership = &membership },
                           reterr);
         if (r < 0)
                 return r;

@@ -40,8 +40,8 @@ static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, c
         if (r < 0)
                 return r == -ECANCELED ? r : 0;
 
-        for (size_t i = 0; i < json_array_size(facts.addresses); i++) {
-                const char *other = json_string_value(json_array_get(facts.addresses, i)) ?: "";
+        for (size_t i = 0; i < strv_length(facts.addresses); i++) {
+                const char *other = facts.addresses[i];
 
                 /* Many hosts have the same address on a bridge for containers. */
                 if (address_check(other) >= 0 && address_is_local(other) == 0 && cnf_nodes_find(nodes, other)) {

@@ -39,7 +39,8 @@ static uint64_t slowest_link(const View *v) {
         uint64_t rate = 0;
 
         FOREACH_VIEW_HOST (h, v)
-                for (const ViewPeer *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++)
+                for (const PeerResult *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers;
+                     peer++)
                         if (peer->rate > 0 && (rate == 0 || peer->rate < rate))
                                 rate = peer->rate;
         return rate;
@@ -127,7 +128,7 @@ static int gather_gate(Work *w, View *v, char **reterr) {
 }
 
 static bool skips_scratch_cluster(const View *v, const ViewHost *h) {
-        for (const ViewClient *c = h->survey.clients; c && c < h->survey.clients + h->survey.n_clients; c++)
+        for (const ClientResult *c = h->survey.clients; c && c < h->survey.clients + h->survey.n_clients; c++)
                 for (size_t i = 0; i < c->n_endpoints; i++) {
                         char address[ADDRESS_MAX];
                         const ViewHost *to;

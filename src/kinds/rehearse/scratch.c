@@ -35,7 +35,7 @@ static bool leads_to_member(const View *v, const ViewHost *h, const char *url) {
 }
 
 static bool clients_know_only_members(const View *v, const ViewHost *h) {
-        for (const ViewClient *c = h->survey.clients; c && c < h->survey.clients + h->survey.n_clients; c++)
+        for (const ClientResult *c = h->survey.clients; c && c < h->survey.clients + h->survey.n_clients; c++)
                 for (size_t i = 0; i < c->n_endpoints; i++)
                         if (!leads_to_member(v, h, c->endpoints[i].url))
                                 return false;
@@ -48,7 +48,7 @@ static bool may_have_been_member(const Host *node) {
         json_t *place;
 
         json_object_foreach ((json_t *) node->facts.data_directories, name, place)
-                if (streq(json_get_string(place, "state"), "in-use"))
+                if (streq(host_facts_directory(&node->facts, name).state, "in-use"))
                         return true;
 
         return node->facts.has_config || address_was_member(node->address);
@@ -70,9 +70,8 @@ static bool job_has_all_hosts(const Work *w) {
 
 static bool a_node_listens(const Work *w, uint16_t port) {
         FOREACH_HOST (node, w, HOSTS_NEW)
-                for (size_t i = 0; i < json_array_size(node->facts.listening); i++)
-                        if (json_integer_value(json_array_get(node->facts.listening, i)) == port)
-                                return true;
+                if (host_facts_listens(&node->facts, port))
+                        return true;
         return false;
 }
 

@@ -129,7 +129,7 @@ static int end_first_phase(Work *w, const char *why, char **reterr) {
 }
 
 static int drop_added_trust(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
         char *const clients[] = { NULL };
         int r;
 
@@ -138,7 +138,7 @@ static int drop_added_trust(Work *w, Host *h, char **reterr) {
                 return r;
 
         return host_configure(h->client, w->job, w->step->name,
-                              &(ConfigureRequest){ .membership = membership, .clients = clients }, CALL_TIMEOUT,
+                              &(ConfigureRequest){ .membership = &membership, .clients = clients }, CALL_TIMEOUT,
                               reterr);
 }
 
@@ -149,11 +149,10 @@ static int summarize(Work *w, char **reterr) {
         struct tm tm;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                uint64_t client = port_expires(json_object_get(h->facts.tls, "client")),
-                         peer = port_expires(json_object_get(h->facts.tls, "peer"));
+                uint64_t expires = member_expires(h);
 
-                first = client < first ? client : first;
-                first = peer < first ? peer : first;
+                if (expires < first)
+                        first = expires;
         }
 
         seconds = (time_t) (first / USEC_PER_SEC);
@@ -211,7 +210,7 @@ static int retire_check(void *world, char **reterr) {
 }
 
 static int retire_on_host(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
         r = nodes_membership(w, NODES_AFTER_JOB, &membership);
@@ -219,7 +218,7 @@ static int retire_on_host(Work *w, Host *h, char **reterr) {
                 return r;
 
         return host_renew(h->client, w->job, w->step->name,
-                          &(RenewRequest){ .phase = "retire", .membership = membership }, CALL_TIMEOUT, reterr);
+                          &(RenewRequest){ .phase = "retire", .membership = &membership }, CALL_TIMEOUT, reterr);
 }
 
 static int retire_apply(void *world, char **reterr) {

@@ -67,7 +67,7 @@ typedef struct Prepared {
 
 static int prepare_host(Work *w, Host *h, RenewAnswer *ret, char **reterr) {
         _cleanup_free_ char *number = format("%u", h->number);
-        _cleanup_json_ json_t *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
         if (!number)
@@ -84,7 +84,7 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, char **reterr) {
         const RenewRequest request = {
                 .phase = "prepare",
                 .number = h->number > 0 ? number : NULL,
-                .membership = membership,
+                .membership = &membership,
         };
         return host_renew_answer(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, ret, reterr);
 }
@@ -142,9 +142,7 @@ static const char *date_of(uint64_t usec, char ret[static 32]) {
 
 /* Nothing records who has made a certificate. One whose issuer has another name than the generator's is not its. */
 static int check_port(const Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
-                      const json_t *future, char **reterr) {
-        uint64_t before = port_expires(json_object_get(h->facts.tls, port)),
-                 after = port_expires(json_object_get(future, port));
+                      uint64_t before, uint64_t after, char **reterr) {
         char present[256], generated[256], date[32];
 
         if (old->n == 0)
@@ -167,20 +165,19 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
 }
 
 /* With password logins a member's files need not have the CA of its client port, but the package's clients do. */
-static int complete_anchor(json_t *future, const Certificates *chain, const PackageTls *package, X509 **ret) {
-        _cleanup_free_ char *pem = NULL;
-
+static int complete_anchor(TlsFacts *future, const Certificates *chain, const PackageTls *package, X509 **ret) {
         *ret = certificates_find_anchor(&package->servers, chain);
         if (!*ret)
                 return 0;
 
-        pem = certificates_format(&(Certificates){ ret, 1 });
-        return json_object_set_new(json_object_get(future, "client"), "anchor", json_string(pem)) < 0 ? -ENOMEM : 0;
+        future->client.anchor = pool_take(&future->pool, certificates_format(&(Certificates){ ret, 1 }));
+        return future->client.anchor ? 0 : -ENOMEM;
 }
 
 /* Returns 1 if clients that trust the member now have to learn another CA, else 0. */
-static int check_member(Work *w, const Host *h, json_t *future, const PackageTls *package, char **reterr) {
+static int check_member(Work *w, const Host *h, TlsFacts *future, const PackageTls *package, char **reterr) {
         _cleanup_(member_tls_done) MemberTls old = {}, new = {};
+        const TlsFacts present = h->facts.tls ? *h->facts.tls : (TlsFacts){};
         X509 *anchor;
         int r;
 
@@ -199,11 +196,13 @@ static int check_member(Work *w, const Host *h, json_t *future, const PackageTls
                 return fail(reterr, -EKEYREJECTED, "%s: the clients in the package do not trust its new certificate",
                             h->address);
 
-        r = check_port(w, h, "client", &old.client.chain, &new.client.chain, future, reterr);
+        r = check_port(w, h, "client", &old.client.chain, &new.client.chain, port_expires(&present.client),
+                       port_expires(&future->client), reterr);
         if (r < 0)
                 return r;
 
-        r = check_port(w, h, "peer", &old.peer.chain, &new.peer.chain, future, reterr);
+        r = check_port(w, h, "peer", &old.peer.chain, &new.peer.chain, port_expires(&present.peer),
+                       port_expires(&future->peer), reterr);
         if (r < 0)
                 return r;
 
@@ -228,10 +227,19 @@ static int check_members(Work *w, json_t *future, char **reterr) {
                 return r;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                r = check_member(w, h, json_object_get(future, h->address), &package, reterr);
+                _cleanup_(tls_facts_done) TlsFacts tls = {};
+
+                r = tls_facts_read(json_object_get(future, h->address), &tls, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "%s", h->address);
+
+                r = check_member(w, h, &tls, &package, reterr);
                 if (r < 0)
                         return r;
                 new_ca = new_ca || r > 0;
+
+                if (json_object_set_new(future, h->address, tls_facts_write(&tls)) < 0)
+                        return -ENOMEM;
         }
         return new_ca ? txn_remember(w->transaction, RENEWAL_NEW_CA, json_true(), reterr) : 0;
 }

@@ -14,25 +14,35 @@
 
 #define EXPIRY_MARGIN (15 * 60 * USEC_PER_SEC) /* a certificate must not expire between two restarts */
 
-uint64_t port_expires(const json_t *port) {
-        static const char *const parts[] = { "chain", "anchor" };
+uint64_t port_expires(const PortFacts *port) {
+        const char *const parts[] = { port->chain, port->anchor };
         uint64_t first = UINT64_MAX;
 
         for (size_t i = 0; i < ELEMENTSOF(parts); i++) {
                 uint64_t from, until;
 
-                if (certificate_validity(json_get_string(port, parts[i]), &from, &until, NULL) >= 0 && until < first)
+                if (certificate_validity(parts[i], &from, &until, NULL) >= 0 && until < first)
                         first = until;
         }
         return first;
+}
+
+uint64_t member_expires(const Host *h) {
+        uint64_t client, peer;
+
+        if (!h->facts.tls)
+                return UINT64_MAX;
+
+        client = port_expires(&h->facts.tls->client);
+        peer = port_expires(&h->facts.tls->peer);
+        return client < peer ? client : peer;
 }
 
 static const Host *find_expired(const Work *w) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 uint64_t soon = (uint64_t) h->facts.time_usec + EXPIRY_MARGIN;
 
-                if (port_expires(json_object_get(h->facts.tls, "client")) < soon ||
-                    port_expires(json_object_get(h->facts.tls, "peer")) < soon)
+                if (member_expires(h) < soon)
                         return h;
         }
         return NULL;

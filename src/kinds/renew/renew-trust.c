@@ -11,8 +11,14 @@
 #include "kinds/add/trust-new-ca.h"
 #include "renew.h"
 
-static const json_t *future_of(const Work *w, const char *address) {
-        return json_object_get(txn_recall(w->transaction, RENEWAL_TLS), address);
+static const TlsFacts *future_of(const Work *w, const char *address, Pool **pool) {
+        const json_t *noted = json_object_get(txn_recall(w->transaction, RENEWAL_TLS), address);
+        TlsFacts tls = {};
+
+        if (record_read(tls_facts_type(), noted, pool, &tls, NULL) < 0)
+                return NULL;
+
+        return tls_facts_copy(&tls, pool);
 }
 
 static int add_lacking(const MemberTls *own, const MemberTls *future, Lacking *l) {
@@ -49,8 +55,9 @@ static int find_lacking(const Work *w, const Host *h, Lacking *ret, char **reter
 
         FOREACH_HOST (other, w, HOSTS_MEMBERS) {
                 _cleanup_(member_tls_done) MemberTls future = {};
+                _cleanup_(pool_freep) Pool *pool = NULL;
 
-                r = member_tls_parse(future_of(w, other->address), &future, reterr);
+                r = member_tls_parse(future_of(w, other->address, &pool), &future, reterr);
                 if (r < 0)
                         return r;
 
@@ -68,26 +75,25 @@ static bool lacks_trust(Work *w, const Host *h) {
 }
 
 /* The members are named with their future certificates. Nothing is dropped, since these are not all that there are. */
-static int future_membership(const Work *w, json_t **ret) {
-        json_t *node;
-        size_t i;
+static int future_membership(const Work *w, MembershipRecord *ret) {
         int r;
 
         r = nodes_membership(w, NODES_DURING_JOB, ret);
         if (r < 0)
                 return r;
 
-        json_array_foreach (json_object_get(*ret, "members"), i, node)
-                if (json_object_set_new(node, "tls", json_deep_copy(future_of(w, json_get_string(node, "address")))) <
-                    0)
+        FOREACH_ITEM (node, ret, members) {
+                node->tls = future_of(w, node->address, &ret->pool);
+                if (!node->tls)
                         return -ENOMEM;
+        }
         return 0;
 }
 
 int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
         _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(lacking_done) Lacking lacking = {};
-        _cleanup_json_ json_t *membership = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
         char *const clients[] = { NULL };
         int r;
 
@@ -109,7 +115,7 @@ int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
                 .made = h->this_host ? "generate" : NULL,
                 .peer_trust = *peers ? peers : NULL,
                 .client_trust = *users ? users : NULL,
-                .membership = membership,
+                .membership = &membership,
                 .clients = clients,
         };
         return host_configure(h->client, w->job, w->step->name, &request, CALL_TIMEOUT, reterr);

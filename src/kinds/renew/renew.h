@@ -23,7 +23,8 @@ static inline bool renewal_noted(const Work *w, const char *note) {
 /* ---- renew-probe.c ---- */
 
 /* Returns when the first certificate of one port of the fact "tls" expires, or its CA; UINT64_MAX if it has none. */
-uint64_t port_expires(const json_t *port);
+uint64_t port_expires(const PortFacts *port);
+uint64_t member_expires(const Host *h); /* the same for both ports of a host */
 
 /* Returns whether a member's certificate had expired when the job began. */
 bool renewal_is_expired(const Work *w);

@@ -57,7 +57,8 @@ static int plan_hosts(Work *w, const View *v, const json_t *repairs) {
                 if (r < 0)
                         return r;
 
-                host_set_lost(h, !h->facts.answer || !(host_is_member(h) || h->this_host || has_repair(repairs, h)));
+                host_set_lost(h, !host_facts_known(&h->facts) ||
+                                         !(host_is_member(h) || h->this_host || has_repair(repairs, h)));
         }
         return work_set_voters(w);
 }
@@ -75,8 +76,8 @@ static int choose(Work *w, const View *v, json_t *repairs) {
         for (const Finding *f = findings.first; f; f = f->next) {
                 if (!f->fix)
                         continue;
-                if (json_array_append_new(
-                            repairs, json_pack("{ss ss sO}", "id", f->check->id, "host", f->host, "fix", f->fix)) < 0)
+                if (json_array_append_new(repairs, json_pack("{ss ss so}", "id", f->check->id, "host", f->host, "fix",
+                                                             finding_fix_write(f->fix))) < 0)
                         return -ENOMEM;
 
                 work_progress(w, "to be fixed: %s on %s: %s", f->check->id, f->host, f->evidence);

@@ -18,7 +18,8 @@ static int rescue_config_apply(void *world, char **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
-        _cleanup_json_ json_t *membership = NULL, *values = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
+        _cleanup_json_ json_t *values = NULL;
         int r;
 
         values = json_pack("{ss ss ss*}", "initial-cluster", cluster, "initial-cluster-state", "new",
@@ -33,7 +34,7 @@ static int rescue_config_apply(void *world, char **reterr) {
                 return r;
 
         const ConfigureRequest request = { .values = values,
-                                           .membership = membership,
+                                           .membership = &membership,
                                            .passwords = restore_passwords(w) };
         r = host_configure(own->client, w->job, step_rescue_config.name, &request, CALL_TIMEOUT, reterr);
         if (r < 0)

@@ -21,7 +21,7 @@ static void rescue_view_done(RescueView *v) {
  * has a name, any address of this host stands for it. */
 static int add_own_member(Work *w, RescueView *v, char **reterr) {
         const HostFacts *f = &v->facts;
-        const char *address = json_string_value(json_array_get(f->addresses, 0));
+        const char *address = f->addresses ? f->addresses[0] : NULL;
         _cleanup_free_ char *client_url = NULL;
         char of_url[ADDRESS_MAX];
         uint16_t port;

@@ -157,7 +157,7 @@ static char *trust_of_unpacked(const Work *w) {
         _cleanup_strv_ char **all = NULL;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                const char *anchor = json_get_string(json_object_get(h->facts.tls, "peer"), "anchor");
+                const char *anchor = h->facts.tls ? h->facts.tls->peer.anchor : NULL;
 
                 if (anchor && *anchor && !streq(h->facts.unit.load_state, "loaded") && strv_append(&all, anchor) < 0)
                         return NULL;
@@ -167,7 +167,8 @@ static char *trust_of_unpacked(const Work *w) {
 
 static int configure_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL), *trust = trust_of_unpacked(w);
-        _cleanup_json_ json_t *membership = NULL, *values = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
+        _cleanup_json_ json_t *values = NULL;
         int r;
 
         values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
@@ -181,7 +182,7 @@ static int configure_host(Work *w, Host *h, char **reterr) {
         const ConfigureRequest request = {
                 .values = host_is_member(h) ? values : NULL,
                 .peer_trust = host_is_member(h) ? trust : NULL,
-                .membership = membership,
+                .membership = &membership,
                 .passwords = restore_passwords(w),
         };
         return host_configure(h->client, w->job, step_restore_config.name, &request, CALL_TIMEOUT, reterr);

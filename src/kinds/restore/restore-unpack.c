@@ -37,7 +37,8 @@ static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *number = format("%u", restore_package_number(w->backup, h->address)),
                             *cluster = work_initial_cluster(w, NULL);
         const char *step = step_restore_unpack.name;
-        _cleanup_json_ json_t *membership = NULL, *values = NULL;
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
+        _cleanup_json_ json_t *values = NULL;
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -64,7 +65,7 @@ static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
                 .number = number,
                 .values = values,
                 .settings = w->backup->manifest.settings,
-                .membership = membership,
+                .membership = &membership,
         };
         return host_unpack(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
 }

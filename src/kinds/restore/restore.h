@@ -20,7 +20,7 @@ extern const Step step_restore_probe, step_restore_lock, step_restore_unpack, st
 
 /* Returns whether the host has the vendor's software, but no member: it gets the backup's configuration. */
 static inline bool host_is_fresh(const Work *w, const Host *h) {
-        return host_is_member(h) && h->facts.answer && !h->facts.has_config && !h->facts.config_error;
+        return host_is_member(h) && host_facts_known(&h->facts) && !h->facts.has_config && !h->facts.config_error;
 }
 
 /* ---- restore-data.c: shared with a rescue from a backup ---- */

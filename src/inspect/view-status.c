@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The cluster of a view as "dhetcd cluster" shows it. */
+
+#include "view.h"
+
+static const char *role_of(const View *v, const ViewMember *m) {
+        if (m->learner)
+                return "learner";
+        if (!member_answers(m))
+                return v->cluster.list || (v->cluster.assumed && !m->vote_unknown) ? "voter" : "?";
+        return v->cluster.leader != 0 && m->status.member_id == v->cluster.leader ? "leader" : "follower";
+}
+
+static int describe_member(const View *v, const ViewMember *m, Pool **pool, MemberStatus *ret) {
+        static const char *const healths[] = {
+                [MEMBER_NOT_STARTED] = "not started", [MEMBER_NO_ANSWER] = "no answer", [MEMBER_OTHER] = "other member",
+                [MEMBER_NO_LEADER] = "no leader",     [MEMBER_ALARM] = "alarm",         [MEMBER_LAGGING] = "lagging",
+                [MEMBER_HEALTHY] = "healthy",
+        };
+        const EtcdStatus *s = &m->status;
+        MemberFigures *figures;
+
+        *ret = (MemberStatus){
+                .id = pool_text(pool, ID_TEXT(m->id)),
+                .name = pool_text(pool, m->name),
+                .address = pool_text(pool, member_address(m)),
+                .peer_url = pool_text(pool, m->peer_url),
+                .endpoint = pool_text(pool, m->endpoint),
+                .role = role_of(v, m),
+                .health = healths[member_runs_without_status(m) ? MEMBER_NO_LEADER : m->health],
+                .answers = member_answers(m),
+                .error = pool_text(pool, member_answers(m) ? s->errors : m->error),
+        };
+        if (!member_answers(m))
+                return 0;
+
+        ret->figures = figures = pool_calloc(pool, 1, sizeof(MemberFigures));
+        if (!figures)
+                return -ENOMEM;
+
+        *figures = (MemberFigures){
+                .version = pool_text(pool, s->version),
+                .db_size_in_use = s->db_size_in_use,
+                .db_size = s->db_size,
+                .raft_term = s->raft_term,
+                .raft_index = s->raft_index,
+                .raft_applied_index = s->raft_applied_index,
+                .raft_lag = m->lag,
+                .leader = pool_text(pool, ID_TEXT(s->leader)),
+        };
+        return 0;
+}
+
+int view_cluster_status(const View *v, ClusterStatus *ret) {
+        static const char *const sources[] = {
+                [LIST_NONE] = "none",
+                [LIST_OF_ONE_MEMBER] = "one member",
+                [LIST_OF_QUORUM] = "quorum",
+        };
+        _cleanup_free_ char *alarms = view_explain_alarms(v, /* by_address= */ false);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_strv_ char **strangers = NULL;
+        const ViewCluster *c = &v->cluster;
+        ClusterStatus status;
+
+        for (size_t i = 0; i < c->n_strangers; i++)
+                if (strv_append(&strangers, c->strangers[i].url) < 0)
+                        return -ENOMEM;
+
+        status = (ClusterStatus){
+                .members = pool_calloc(&pool, c->n_members, sizeof(MemberStatus)),
+                .cluster_id = pool_text(&pool, ID_TEXT(c->list ? c->list->cluster_id : 0)),
+                .leader = pool_text(&pool, ID_TEXT(c->leader)),
+                .voters = (unsigned) view_voters(v),
+                .quorum = (unsigned) view_voters(v) / 2 + 1,
+                .fault_tolerance = (unsigned) view_fault_tolerance(v),
+                .lost = view_quorum_is_lost(v),
+                .alarms = pool_text(&pool, c->alarms),
+                .alarms_explained = pool_text(&pool, alarms),
+                .list = sources[c->source],
+                .list_error = pool_text(&pool, c->error),
+                .foreign_endpoints = pool_texts(&pool, strangers),
+        };
+        if (!status.members || !status.foreign_endpoints)
+                return -ENOMEM;
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                int r;
+
+                r = describe_member(v, m, &pool, status.members + status.n_members++);
+                if (r < 0)
+                        return r;
+
+                status.healthy_voters += !m->learner && m->health == MEMBER_HEALTHY;
+                status.working_voters += !m->learner && member_works(m);
+        }
+
+        status.pool = TAKE_PTR(pool);
+        *ret = status;
+        return 0;
+}
+
+json_t *view_cluster_to_json(const View *v) {
+        _cleanup_(cluster_status_done) ClusterStatus status = {};
+
+        if (view_cluster_status(v, &status) < 0)
+                return NULL;
+
+        return cluster_status_write(&status);
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The result of a check, as dhetcd-doctor(1) describes it. */
+
+#include "basic/record.h"
+
+/* What "doctor --fix" needs. Each check sets its own members. */
+typedef struct FindingFix {
+        Pool *pool;
+        const char *initial_cluster;       /* config-list */
+        const char *initial_cluster_state; /* config-state */
+        const char *job, *coordinator;     /* lock-left */
+        const char *member;                /* dead-learner; hexadecimal */
+} FindingFix;
+DECLARE_RECORD(FindingFix, finding_fix);
+
+typedef struct FindingRecord {
+        Pool *pool;
+        const char *id, *severity;
+        const char *host; /* NULL: it is about the cluster */
+        const char *cause, *evidence;
+        const char *command, *where; /* NULL: there is no command; it is for this host */
+        bool fixable;
+        const FindingFix *fix;
+} FindingRecord;
+DECLARE_RECORD(FindingRecord, finding_record);
