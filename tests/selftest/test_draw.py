@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Which tests of the lab a seed chooses."""
 
+import importlib
 import os
 import pathlib
 import subprocess
@@ -24,6 +25,13 @@ class RealTests(unittest.TestCase):
 
     def test_every_test_can_be_drawn(self):
         draw.check_drawable(self.classes, self.core)
+
+    def test_the_core_takes_every_kind_to_both_ends(self):
+        folders = {path.name for path in (LAB.parents[1] / "src/kinds").iterdir() if path.is_dir()}
+        tested = {test.split(".")[2].split("_", 2)[2].replace("_", "-")
+                  for test in self.core if test.startswith("test_kinds.")}
+        self.assertEqual(tested, folders, "each kind belongs to a class of tests/lab/tests/test_kinds.py")
+        self.assertEqual(set(importlib.import_module("kinds").KINDS), folders, "see tests/lab/tests/kinds.py")
 
     def test_every_draw_keeps_the_budget(self):
         for seed in range(1, 11):

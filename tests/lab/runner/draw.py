@@ -14,16 +14,14 @@ CORE = {
     "rollback": "test_rollback.RollbackSameCA.test_05_unpack_server_fails",
     "crash": "test_recover.Recover.test_1_job_host_off_in_start",
     "lost host": "test_host_lost.LostOfThree.test_06_add_learner_dh2",
-    "remove": "test_remove.Remove.test_1_alive",
-    "replace": "test_remove.Replace.test_1_alive",
-    "rescue": "test_rescue.Rescue.test_2_own_data",
+    "every kind": "test_kinds",
     "rights": "test_rights.Rights",
 }
 ROTATION = 30  # tests that are drawn beside the core
 
 # Seconds on a fresh machine with two cores and LABS labs at a time. A draw whose estimate exceeds BUDGET is cut short.
 LABS = 4
-BUDGET = 420
+BUDGET = 540
 LAB_SECONDS = 10  # to start a lab
 ROOT_SECONDS = 30  # to unpack a root file system
 COMPILE_SECONDS = 50  # the first build for a suite
