@@ -35,18 +35,25 @@ static size_t place_of(const StepList *l, const char *name) {
         for (size_t i = 0; i < l->n; i++)
                 if (streq(l->steps[i]->name, name))
                         return i;
-        fail_msg("The step %s of 1.0.0 is gone", name);
+        fail_msg("The step %s of an earlier release is gone", name);
         return 0;
+}
+
+static size_t commit_of(const StepList *l) {
+        size_t i = 0;
+
+        while (i < l->n && !l->steps[i]->point_of_no_return)
+                i++;
+        return i;
 }
 
 static void test_steps_of_1_0_0(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(plans); i++) {
                 _cleanup_(step_list_done) StepList l = {};
-                size_t commit = 0;
+                size_t commit;
 
                 assert_int_equal(plan_expand(plan_of(plans[i].kind), 1, &l), 0);
-                while (commit < l.n && !l.steps[commit]->point_of_no_return)
-                        commit++;
+                commit = commit_of(&l);
                 for (const char *const *name = plans[i].before; *name; name++)
                         assert_true(place_of(&l, *name) < commit);
                 if (!plans[i].after)
@@ -54,6 +61,58 @@ static void test_steps_of_1_0_0(void **state) {
                 assert_int_equal(place_of(&l, plans[i].after[0]), commit);
                 for (const char *const *name = plans[i].after + 1; *name; name++)
                         assert_true(place_of(&l, name[-1]) < place_of(&l, name[0]));
+        }
+}
+
+#define ADDITION                                                                                                       \
+        "preflight lock backup generate add-early trust-new-ca unpack add-learner start sync !promote "                \
+        "finish restart verify unlock"
+
+/* The steps of 1.1.0 keep their order. "!" marks the point of no return. */
+static void test_steps_of_1_1_0(void **state) {
+        static const struct {
+                const JobKind *kind;
+                const char *steps;
+        } released[] = {
+                { &kind_add, ADDITION },
+                { &kind_backup, "save" },
+                { &kind_defrag, "defrag-probe lock defrag-check backup compact !defrag disarm verify unlock" },
+                { &kind_grow, "install " ADDITION " install-again" },
+                { &kind_install, "install" },
+                { &kind_rehearse, "preflight lock generate unpack scratch start gate roll-back" },
+                { &kind_remove,
+                  "remove-probe remove-lock backup !remove-member remove-stop finish remove-verify unlock" },
+                { &kind_renew, "renew-probe lock generate renew-prepare backup renew-trust renew-members "
+                               "renew-clients !renew-gate renew-restart renew-finish renew-retire verify unlock" },
+                { &kind_repair,
+                  "repair-probe repair-lock repair-config repair-owner repair-verify !repair-learner unlock" },
+                { &kind_replace,
+                  "preflight lock backup generate unpack remove-dead-early trust-new-ca remove-dead "
+                  "add-learner start sync !promote remove-member remove-stop finish restart verify unlock" },
+                { &kind_rescue, "rescue-probe rescue-lock rescue-stop rescue-data rescue-config !rescue-start "
+                                "rescue-release rescue-verify unlock" },
+                { &kind_restore, "restore-probe restore-lock restore-unpack restore-stage restore-save restore-block "
+                                 "restore-config restore-swap !restore-decide restore-start restore-verify unlock" },
+                { &kind_verify_backup, "prove" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(released); i++) {
+                _cleanup_free_ char *names = strdup(released[i].steps);
+                _cleanup_(step_list_done) StepList l = {};
+                size_t next = 0, commit;
+                char *rest = names, *name;
+
+                assert_int_equal(plan_expand(plan_of(released[i].kind), 1, &l), 0);
+                commit = l.n;
+                while ((name = strsep(&rest, " "))) {
+                        size_t place = place_of(&l, name + (*name == '!'));
+
+                        assert_true(place >= next);
+                        next = place + 1;
+                        if (*name == '!')
+                                commit = place;
+                }
+                assert_int_equal(commit_of(&l), commit);
         }
 }
 
@@ -74,6 +133,7 @@ static void test_steps_are_told_apart(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_steps_of_1_0_0),
+                cmocka_unit_test(test_steps_of_1_1_0),
                 cmocka_unit_test(test_steps_are_told_apart),
         };
 

@@ -11,7 +11,9 @@ from .errors import CannotRun
 from .host import Host
 from .run import run
 
-COMMITS = {"0.1.0": "ff6524c688e3131dd29df27d841dc885d393d9fb", "1.0.0": "5e1b5c629992bf9eade6797a9c20e3c77b81b217"}
+COMMITS = {"0.1.0": "ff6524c688e3131dd29df27d841dc885d393d9fb", "1.0.0": "5e1b5c629992bf9eade6797a9c20e3c77b81b217",
+           "1.1.0": "939133b9ef754f9c561a9c893886139cb35e4e27"}
+WITHOUT_FAILPOINTS = ("0.1.0", "1.0.0")  # later releases are built with them, so that a test can leave their jobs open
 BUILD_SECONDS = 1200
 NOT_PACKAGED = ("tests/", "HACKING.md")
 
@@ -30,6 +32,8 @@ def package(version: str) -> pathlib.Path:
     def export(tree: pathlib.Path) -> None:
         archive = run(["git", "-C", paths.TREE, "archive", COMMITS[version]], text=False).stdout
         run(["tar", "-x", "-C", tree], input=archive, text=False)
+        if version not in WITHOUT_FAILPOINTS:
+            run(["sed", "-i", "/^option('failpoints'/s/value : false/value : true/", tree / "meson_options.txt"])
 
     check(version)
     return build(f"release-{version}", COMMITS[version], export)

@@ -34,8 +34,9 @@ def fields(value, path):
 
 
 class PublicSurface(LabCase):
-    seconds = 50
-    lab_options = {"hosts": 2, "members": 1, **(SHAPE if RELEASE else {"switches": {"ca": "same"}})}
+    seconds = 120
+    lab_options = {"hosts": 2, "members": 1, "dhetcd": not RELEASE,
+                   **(SHAPE if RELEASE == "1.0.0" else {"switches": {"ca": "same"}})}
     maxDiff = None
 
     def see(self, what, shape, *argv):
@@ -53,13 +54,15 @@ class PublicSurface(LabCase):
             self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
         self.see_files()
         self.see_jobs()
+        if RELEASE != "1.0.0":
+            self.see_maintenance()
         if RELEASE:
             typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
             (LISTS / f"{RELEASE}-lab.txt").write_text(
                 f"# JSON fields and exit codes of dhetcd {RELEASE}, as tests/lab/tests/test_surface.py saw them.\n"
                 + "".join(f"{line}\n" for line in sorted(self.seen - typed)))
         promised = [line for path in LISTS.glob("*-lab.txt") for line in path.read_text().splitlines()
-                    if not line.startswith("#")]
+                    if not line.startswith("#") and path.name.startswith(RELEASE or "")]
         self.assertGreater(len(promised), 100)
         self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
 
@@ -110,6 +113,25 @@ class PublicSurface(LabCase):
         self.see("rollback", "job", "rollback", "--yes", job)
         self.see("add", "job", "add", address(2))
         self.see("remove", "job", "remove", "--yes", address(2))
+
+    def see_maintenance(self):
+        """The verbs that came with 1.1.0."""
+        def see_job(what, *argv):
+            job = self.see(what, f"job-{what}", *argv)["job"]
+            self.see(f"show of {what}", f"show-{what}", "show", job)
+            return job
+
+        see_job("rehearse", "rehearse", address(2))
+        self.see("rehearse that is refused", "job", "rehearse", address(2), "--require-odd")
+        backup = see_job("backup", "backup")
+        self.see("backup --export", "backup-export", "backup", "--export=/root/backup.tar", backup)
+        see_job("verify-backup", "backup", "--verify", backup)
+        self.see("backup --list", "backup-list", "backup", "--list")
+        self.lab.set_switch(None, ca="new")
+        for verb, *arguments in (("defrag", "--force"), ("renew",), ("restore", backup)):
+            self.see(f"plan {verb}", f"plan-{verb}", "plan", verb, *arguments)
+            self.see(f"{verb} without --yes", None, verb, *arguments)
+            see_job(verb, verb, "--yes", *arguments)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""From 1.0.0: what it stored stays usable, and hosts may be upgraded one by one."""
+"""From 1.0.0 and 1.1.0: what they stored stays usable, and hosts may be upgraded one by one."""
 
 import unittest
 
@@ -17,7 +17,7 @@ class Upgrade(UpgradeCase):
     def test_what_was_stored(self):
         before, list_before = states(self.lab), members(self.lab)
         self.lab.write("dh1", SETTINGS, "[job]\nKeepBackups=5\nStepTimeoutSec=200\n[recover]\nRetryBudgetSec=9\n")
-        self.key("/when", "backed up by 1.0.0")
+        self.key("/when", f"backed up by {self.release}")
         backup = self.ask("backup")["job"]
         self.key("/when", "later")
         self.lab.break_script("dh1", "config_generator", "fail")
@@ -52,10 +52,10 @@ class Upgrade(UpgradeCase):
         self.lab.cut_power("dh2")
         self.ok("rescue", "--yes-i-lose-quorum", f"--from-snapshot={backup}")
         self.assert_voters(1)
-        self.assertEqual(self.key("/when"), "backed up by 1.0.0")
+        self.assertEqual(self.key("/when"), f"backed up by {self.release}")
 
     def assert_contains(self, new, old, where):
-        """All that 1.0.0 said is said still; more may be."""
+        """All that the release said is said still; more may be."""
         if isinstance(old, dict):
             for name, value in old.items():
                 self.assertIn(name, new, where)
@@ -68,6 +68,11 @@ class Upgrade(UpgradeCase):
                 self.assert_contains(one, other, f"{where}[]")
         else:
             self.assertEqual(new, old, where)
+
+
+class UpgradeFrom110(Upgrade):
+    release = "1.1.0"
+    packages = (release, "present")
 
 
 class UpgradeInRollback(UpgradeCase):

@@ -3,12 +3,14 @@
 
 import contextlib
 import json
+import re
 import unittest
 
-from support import CONF, STUCK, SUCCEEDED, LabCase, address
+from support import CONF, LAB, STUCK, SUCCEEDED, LabCase, address
 
 from dhlab import CannotRun, releases
 
+VERSION = re.search(r"\bversion ?: '(.*?)'", (LAB.parents[1] / "meson.build").read_text())[1]
 JOBS = "/var/lib/dhetcd/jobs"
 FAILING = "/run/systemd/system/dhetcd-host-.service.d/90-test.conf"
 NO_RETRY = "/run/systemd/system/dhetcd-recover.service.d/90-test.conf"
@@ -32,7 +34,7 @@ def failing(lab, host, pattern):
 
 
 class UpgradeCase(LabCase):
-    """The class's one test begins with `release` on every host."""
+    """Each test begins with `release` on every host."""
 
     release = "1.0.0"
     packages = (release, "present")
@@ -52,7 +54,7 @@ class UpgradeCase(LabCase):
     def upgrade(self, *hosts):
         for host in hosts or [h.name for h in self.lab.hosts]:
             releases.install(self.lab.host(host), self.new)
-            self.assertNotIn(self.release, self.ok("--version", host=host))
+            self.assertEqual(self.ok("--version", host=host).split()[1], VERSION)
 
     def ok(self, *argv, expect=SUCCEEDED, host="dh1"):
         """Returns all that dhetcd said."""
