@@ -9,6 +9,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
+#include "basic/record.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "snapshot-internal.h"
@@ -18,62 +19,94 @@
 
 /* ---- info ---- */
 
-static int read_info(const char *path, json_t **ret, char **reterr) {
-        _cleanup_free_ char *info = format("%s/" INFO, path), *text = NULL;
-        _cleanup_json_ json_t *v = NULL;
-        json_t *roots, *contents;
-        const char *digest;
-        json_int_t sequence;
-        int r = info ? read_file(info, INFO_SIZE_MAX, /* follow= */ false, &text, NULL) : -ENOMEM;
+typedef struct SnapshotInfo {
+        Pool *pool;
+        const char *digest, *note;
+        uint64_t sequence; /* orders the snapshots of one directory */
+        char *const *roots;
+        const json_t *contents; /* an array: each entry's digest, or null for an absent root */
+} SnapshotInfo;
+DECLARE_RECORD(SnapshotInfo, snapshot_info);
 
+/* clang-format off */
+DEFINE_RECORD(SnapshotInfo, snapshot_info,
+        FIELD(digest, .required = true),
+        FIELD(note, .empty = EMPTY_NULL),
+        FIELD(sequence, .required = true),
+        FIELD(roots, .required = true),
+        FIELD(contents, .required = true));
+/* clang-format on */
+
+/* The caller calls snapshot_info_done() also after a failure. */
+static int read_info(const char *path, SnapshotInfo *ret, char **reterr) {
+        _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL;
+        _cleanup_json_ json_t *json = NULL;
+        int r;
+
+        if (!file)
+                return -ENOMEM;
+
+        r = read_file(file, INFO_SIZE_MAX, /* follow= */ false, &text, NULL);
+        if (r == -ENOENT)
+                return fail(reterr, r, "the snapshot %s does not exist", path);
         if (r < 0)
-                return r == -ENOENT ? fail(reterr, r, "the snapshot %s does not exist", path)
-                                    : fail_to_read(reterr, r, info ?: path, INFO_SIZE_MAX);
-        v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        r = record_take_format(v, info, reterr);
+                return fail_to_read(reterr, r, file, INFO_SIZE_MAX);
+
+        json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+        r = record_take_format(json, file, reterr);
         if (r < 0)
                 return r;
-        if (json_unpack(v, "{ss so so sI}", "digest", &digest, "roots", &roots, "contents", &contents, "sequence",
-                        &sequence) < 0 ||
-            strlen(digest) != DIGEST_HEX_SIZE - 1 || !json_is_array(roots) || !json_is_array(contents))
-                return fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", info);
-        *ret = TAKE_PTR(v);
+
+        r = snapshot_info_read(json, ret, NULL);
+        if (r == -ENOMEM)
+                return r;
+        if (r < 0 || strlen(ret->digest) != DIGEST_HEX_SIZE - 1 || !json_is_array(ret->contents))
+                return fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", file);
         return 0;
 }
 
 static int write_info(const char *path, const Tree *t, char *const *roots, const char *note, uint64_t sequence,
                       char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
-        _cleanup_json_ json_t *info = NULL, *list = json_from_strv(roots), *contents = json_array();
+        _cleanup_json_ json_t *json = NULL, *stored = NULL, *list = json_from_strv(roots), *contents = json_array();
         _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL;
-        int r = !list ? fail(reterr, -EINVAL, "a path of %s is not UTF-8", path) : tree_digest(t, ret_digest);
+        int r;
 
-        for (size_t i = 0; i < t->n && r >= 0; i++) {
-                const TreeEntry *e = t->entries + i;
+        if (!list)
+                return fail(reterr, -EINVAL, "a path of %s is not UTF-8", path);
+        if (!file || !contents)
+                return -ENOMEM;
 
-                r = json_array_append_new(contents, tree_is_there(e) ? json_string(e->content) : json_null()) < 0
-                            ? -ENOMEM
-                            : 0;
-        }
+        r = tree_digest(t, ret_digest);
         if (r < 0)
                 return r;
-        info = json_pack("{si ss ss? sI sO sO}", "format", RECORD_FORMAT, "digest", ret_digest, "note", note,
-                         "sequence", (json_int_t) sequence, "roots", list, "contents", contents);
-        text = info ? json_to_text(info, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
-        if (!text || !file)
+
+        for (size_t i = 0; i < t->n; i++) {
+                const TreeEntry *e = t->entries + i;
+
+                if (json_array_append_new(contents, tree_is_there(e) ? json_string(e->content) : json_null()) < 0)
+                        return -ENOMEM;
+        }
+
+        json = snapshot_info_write(&(SnapshotInfo){
+                .digest = ret_digest, .note = note, .sequence = sequence, .roots = roots, .contents = contents });
+        stored = json ? record_with_format(json) : NULL;
+        text = stored ? json_to_text(stored, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
+        if (!text)
                 return -ENOMEM;
+
         r = write_file_durable(file, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
-        return r < 0 ? fail(reterr, r, "%s cannot be written: %s", file, strerror(-r)) : 0;
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", file, strerror(-r));
+        return 0;
 }
 
-static int read_roots(const json_t *info, char ***ret) {
+static int copy_roots(const SnapshotInfo *info, char ***ret) {
         _cleanup_strv_ char **roots = calloc(1, sizeof(char *));
-        json_t *root;
-        size_t i;
 
         if (!roots)
                 return -ENOMEM;
-        json_array_foreach (json_object_get(info, "roots"), i, root)
-                if (strv_append(&roots, json_string_value(root) ?: "") < 0)
+        STRV_FOREACH (root, info->roots)
+                if (strv_append(&roots, *root) < 0)
                         return -ENOMEM;
         *ret = TAKE_PTR(roots);
         return 0;
@@ -86,21 +119,28 @@ static int read_roots(const json_t *info, char ***ret) {
 static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret, char ***ret_roots, char **reterr) {
         _cleanup_free_ char *files = format("%s/" SNAPSHOT_FILES, path);
         _cleanup_(tree_freep) Tree *t = NULL;
-        _cleanup_json_ json_t *info = NULL;
-        _cleanup_strv_ char **roots = NULL;
-        json_t *contents;
-        int r = files ? read_info(path, &info, reterr) : -ENOMEM;
+        _cleanup_(snapshot_info_done) SnapshotInfo info = {};
+        int r;
 
-        if (r >= 0)
-                r = read_roots(info, &roots);
-        if (r >= 0)
-                r = copy ? tree_read(files, roots, copy, &t, reterr) : tree_list(files, roots, &t, reterr);
-        contents = json_object_get(info, "contents");
-        if (r >= 0 && json_array_size(contents) != t->n)
-                r = fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", path);
-        for (size_t i = 0; r >= 0 && i < t->n; i++) {
+        if (!files)
+                return -ENOMEM;
+
+        r = read_info(path, &info, reterr);
+        if (r < 0)
+                return r;
+
+        if (copy)
+                r = tree_read(files, info.roots, copy, &t, reterr);
+        else
+                r = tree_list(files, info.roots, &t, reterr);
+        if (r < 0)
+                return r;
+        if (json_array_size(info.contents) != t->n)
+                return fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", path);
+
+        for (size_t i = 0; i < t->n; i++) {
                 TreeEntry *e = t->entries + i;
-                const json_t *item = json_array_get(contents, i);
+                const json_t *item = json_array_get(info.contents, i);
                 const char *content = json_string_value(item) ?: "";
 
                 /* A root whose copy is lost is none that was absent: an undo would remove it from the host. */
@@ -108,11 +148,10 @@ static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret
                         return fail(reterr, -EBADMSG, "%s%s is damaged", files, e->path);
                 (void) snprintf(e->content, sizeof(e->content), "%s", content);
         }
-        if (r < 0)
-                return r;
+        if (ret_roots && copy_roots(&info, ret_roots) < 0)
+                return -ENOMEM;
+
         *ret = TAKE_PTR(t);
-        if (ret_roots)
-                *ret_roots = TAKE_PTR(roots);
         return 0;
 }
 
@@ -134,7 +173,7 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, char **r
                 return fail(reterr, r, "%s cannot be listed: %s", dir, strerror(-r));
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format("%s/%s", dir, *name), *item = NULL;
-                _cleanup_json_ json_t *info = NULL;
+                _cleanup_(snapshot_info_done) SnapshotInfo info = {};
                 uint64_t sequence;
 
                 r = path ? read_info(path, &info, reterr) : -ENOMEM;
@@ -142,7 +181,7 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, char **r
                         continue;
                 if (r < 0)
                         return r;
-                sequence = (uint64_t) json_get_integer(info, "sequence", 0);
+                sequence = info.sequence;
                 if (*ret_newest < sequence)
                         *ret_newest = sequence;
                 item = format("%020" PRIu64 "%s", UINT64_MAX - sequence, path); /* so that they sort as they should */
@@ -216,14 +255,18 @@ int snapshot_take(const char *path, char *const *roots, const char *note, char r
 
 int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
-        _cleanup_strv_ char **all = NULL;
-        _cleanup_json_ json_t *info = NULL;
+        _cleanup_(snapshot_info_done) SnapshotInfo info = {};
         char digest[DIGEST_HEX_SIZE];
-        int r = made ? read_info(path, &info, reterr) : -ENOMEM;
+        int r;
 
-        if (r >= 0)
-                r = read_roots(info, &all);
-        return r < 0 ? r : store_snapshot(made, at, roots ?: all, NULL, digest, reterr);
+        if (!made)
+                return -ENOMEM;
+
+        r = read_info(path, &info, reterr);
+        if (r < 0)
+                return r;
+
+        return store_snapshot(made, at, roots ?: info.roots, NULL, digest, reterr);
 }
 
 int snapshot_copy(const char *path, const char *to, char **reterr) {
@@ -268,15 +311,15 @@ int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SI
 }
 
 int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE], char **ret_note, char **reterr) {
-        _cleanup_json_ json_t *info = NULL;
+        _cleanup_(snapshot_info_done) SnapshotInfo info = {};
         int r = read_info(path, &info, reterr);
 
         if (r < 0)
                 return r;
-        strcpy(ret_digest, json_get_string(info, "digest"));
+        strcpy(ret_digest, info.digest);
         if (ret_note) {
-                *ret_note = copy_or_null(json_get_string(info, "note"));
-                return json_get_string(info, "note") && !*ret_note ? -ENOMEM : 0;
+                *ret_note = copy_or_null(info.note);
+                return info.note && !*ret_note ? -ENOMEM : 0;
         }
         return 0;
 }
