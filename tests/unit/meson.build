@@ -42,6 +42,7 @@ else
     'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',
       '../../src/cli/report/report-svg.c', '../../src/cli/report/report-tolerance.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c'], protocol],
+    'record' : [[], basic],
     'record-format' : [[], [txn, disk]],
     'restore-program' : [[], disk],
     'roster' : [[], kinds],
