@@ -3,44 +3,16 @@
 #include "forecast.h"
 
 #include "engine/cluster/cluster.h"
-#include "kinds/plans.h"
 
 #define OUTAGE_SECONDS 2U /* of a restart, in which the member answers nobody */
-
-static json_t *hosts_of_step(Work *w, const Step *s, unsigned bits) {
-        json_t *list = json_array();
-
-        FOREACH_HOST (h, w, HOSTS_ALL)
-                if (work_concerns(s, bits, h))
-                        (void) json_array_append_new(list, json_string(h->address));
-        return list;
-}
 
 static bool is_restarted(const Step *s, const StepForecast *f, const Host *h) {
         return work_concerns(s, f->restarts, h) && !h->spared && !((f->restarts & CHANGES_NEW) && host_leaves(h));
 }
 
-static json_t *restarted_hosts(Work *w, const Step *s, const StepForecast *f) {
-        json_t *list = json_array();
-
-        FOREACH_HOST (h, w, HOSTS_ALL)
-                if (is_restarted(s, f, h))
-                        (void) json_array_append_new(list, json_string(h->address));
-        return list;
-}
-
-bool forecast_removes_dead_early(const Work *w) {
-        size_t alive = work_members(w);
-
-        if (w->request->kind != &kind_replace || host_is_member(work_old_member(w)))
-                return false;
-        return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
-}
-
 /* While a voter restarts that the quorum needs, nobody can write. Members are restarted before the first promotion,
  * when a dead member may still count; with the new nodes at the end, when the member that is replaced has left. */
-static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
-        const Host *old = work_old_member(w);
+static unsigned outage_of(Work *w, const Step *s, const StepForecast *f, bool dead_counts) {
         size_t alive, voters, restarted = 0;
 
         if (f->restarts == 0 || f->outage_seconds > 0)
@@ -49,7 +21,7 @@ static unsigned outage_of(Work *w, const Step *s, const StepForecast *f) {
                 voters = alive = work_members_after(w);
         else {
                 voters = alive = work_members(w);
-                if (old && !host_is_member(old) && !forecast_removes_dead_early(w))
+                if (dead_counts)
                         voters++;
         }
         FOREACH_HOST (h, w, HOSTS_ALL)
@@ -66,68 +38,107 @@ static unsigned seconds_of(Work *w, const Step *s, const StepForecast *f) {
         return seconds;
 }
 
-unsigned forecast_seconds(Work *w, const Step *step) {
+static StepForecast foresee(Work *w, const Step *step) {
         StepForecast f = {};
 
         if (step->foresee)
                 step->foresee(w, &f);
+        return f;
+}
+
+unsigned forecast_seconds(Work *w, const Step *step) {
+        StepForecast f = foresee(w, step);
+
         return seconds_of(w, step, &f);
 }
 
-/* After the point of no return only "dhetcd rollback" undoes a step, and that takes back additions alone. */
-static const char *rollback_of(const Work *w, size_t i) {
-        bool revertible = job_adds_members(w->request->kind) && !w->request->kind->removes;
+bool forecast_stops_member(Work *w, const Host *h) {
+        for (size_t i = 0; i < w->steps.n; i++) {
+                const Step *s = w->steps.steps[i];
+                StepForecast f = foresee(w, s);
 
-        for (size_t k = 0; k < i && !revertible; k++)
-                if (w->steps.steps[k]->point_of_no_return)
-                        return NULL;
-        return w->steps.steps[i]->undoes;
+                if (!f.skipped && (is_restarted(s, &f, h) || work_concerns(s, f.stops, h)))
+                        return true;
+        }
+        return false;
 }
 
-static json_t *forecast_step(Work *w, size_t i) {
-        const Step *s = w->steps.steps[i];
-        StepForecast f = {};
+static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **pool, ForecastStep *ret) {
+        char **hosts = pool_calloc(pool, w->roster.n_hosts + 1, sizeof(char *));
+        char **restarts = pool_calloc(pool, w->roster.n_hosts + 1, sizeof(char *));
 
-        if (w->present && !s->abandon)
-                f = (StepForecast){ .skipped = true, .why = "the nodes are already members of the cluster" };
-        else if (w->needless && i > 0)
-                f = (StepForecast){ .skipped = true, .why = w->needless };
-        else if (s->foresee)
-                s->foresee(w, &f);
-        return json_pack("{si ss ss ss? so sb sb so sb ss? si si ss? sb}", "index", (int) i + 1, "step", s->name,
-                         "title", s->title, "node", s->node > 0 ? w->request->nodes[s->node - 1] : NULL, "hosts",
-                         hosts_of_step(w, s, s->changes | s->asks), "changes", (int) (s->changes != 0 || s->undoes),
-                         "skipped", (int) f.skipped, "restarts", restarted_hosts(w, s, &f), "perhaps", (int) f.perhaps,
-                         "why", f.why, "seconds", (int) seconds_of(w, s, &f), "outage_seconds",
-                         (int) outage_of(w, s, &f), "rollback", rollback_of(w, i), "point_of_no_return",
-                         (int) s->point_of_no_return);
+        if (!hosts || !restarts)
+                return -ENOMEM;
+
+        *ret = (ForecastStep){
+                .step = s->name,
+                .title = s->title,
+                .node = s->node > 0 ? w->request->nodes[s->node - 1] : NULL,
+                .hosts = hosts,
+                .changes = s->changes != 0 || s->undoes,
+                .skipped = f->skipped,
+                .restarts = restarts,
+                .perhaps = f->perhaps,
+                .why = f->why,
+                .seconds = seconds_of(w, s, f),
+                .point_of_no_return = s->point_of_no_return,
+        };
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                if (work_concerns(s, s->changes | s->asks, h))
+                        *hosts++ = h->address;
+                if (is_restarted(s, f, h))
+                        *restarts++ = h->address;
+        }
+        return 0;
 }
 
-static void announce_early_election(Work *w, const json_t *steps) {
+static void announce_early_election(Work *w, const Forecast *forecast) {
         bool restarts = false;
 
-        for (size_t i = 0; i < json_array_size(steps); i++)
-                restarts = restarts || json_array_size(json_object_get(json_array_get(steps, i), "restarts")) > 0;
+        FOREACH_ITEM (step, forecast, steps)
+                restarts = restarts || step->restarts[0];
         if (restarts && w->config->early_election && work_members(w) == 1)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "EarlyElection=yes: from etcd 3.5 on, the only member is told to elect itself when it is "
                            "restarted. That uses etcd's protocol between members, not its public API");
 }
 
-json_t *forecast_job(Work *w) {
-        _cleanup_json_ json_t *steps = json_array();
-        json_int_t seconds = 0, outage = 0;
+int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
+        /* After the point of no return only "dhetcd rollback" undoes a step, and that is for additions alone. */
+        bool revertible = job_adds_members(w->request->kind) && !w->request->kind->removes, decided = false;
+        bool dead_counts = work_old_member(w) && !host_is_member(work_old_member(w));
+        bool has_roster = w->roster.n_hosts > 0; /* a needless job may not have got that far */
+        ForecastStep *items;
 
-        for (size_t i = 0; i < w->steps.n; i++) {
-                json_t *one = forecast_step(w, i);
+        *ret = (Forecast){};
+        ret->steps = items = pool_calloc(&ret->pool, steps->n, sizeof(ForecastStep));
+        if (!items)
+                return -ENOMEM;
+        ret->n_steps = steps->n;
 
-                if (!one || json_array_append_new(steps, one) < 0)
-                        return NULL;
-                seconds += json_get_integer(one, "seconds", 0);
-                outage +=
-                        json_is_true(json_object_get(one, "perhaps")) ? 0 : json_get_integer(one, "outage_seconds", 0);
+        for (size_t i = 0; i < steps->n; i++) {
+                const Step *s = steps->steps[i];
+                StepForecast f = { .skipped = true, .why = w->needless };
+                int r;
+
+                if (!work_skips(w, s) || (i == 0 && has_roster))
+                        f = foresee(w, s);
+
+                r = describe_step(w, s, &f, &ret->pool, items + i);
+                if (r < 0)
+                        return r;
+
+                items[i].index = (unsigned) i + 1;
+                items[i].outage_seconds = outage_of(w, s, &f, dead_counts);
+                items[i].rollback = decided && !revertible ? NULL : s->undoes;
+                ret->seconds += items[i].seconds;
+                ret->outage_seconds += f.perhaps ? 0 : items[i].outage_seconds;
+                dead_counts = dead_counts && !f.removes_dead;
+                decided = decided || s->point_of_no_return;
         }
-        announce_early_election(w, steps);
-        return json_pack("{sO sI sI sI}", "steps", steps, "seconds", seconds, "outage_seconds", outage, "members_after",
-                         (json_int_t) (w->present ?: work_members_after(w)));
+
+        ret->members_after =
+                (unsigned) (w->needless && w->roster.examined ? w->roster.examined->n : work_members_after(w));
+        announce_early_election(w, ret);
+        return 0;
 }

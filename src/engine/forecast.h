@@ -1,23 +1,18 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a job's steps will come to, from the steps themselves, after the preflight has found the hosts:
- *
- *   {"steps": […], "seconds", "outage_seconds", "members_after"}
- *
- * A step: {"index", "step", "title", "node" (null: it is for the job), "hosts", "changes", "skipped", "restarts",
- *          "perhaps", "why", "seconds", "outage_seconds", "rollback", "point_of_no_return"}
- *
- * Times are estimates. NULL on OOM. */
+/* What the steps of a job will do. It follows from the request, the roster and the steps alone: nobody is asked. */
 
+#include "protocol/forecast.h"
 #include "work.h"
 
 #define FORECAST_RESTART_SECONDS 4U /* stopped, started, rejoined: measured 2 to 4 */
 
-json_t *forecast_job(Work *w);
+/* The forecast borrows from the job and the steps. Returns 0 or -ENOMEM. */
+int forecast_job(Work *w, const StepList *steps, Forecast *ret) _must_check_;
 
 /* Returns the estimated duration of a step in seconds. */
 unsigned forecast_seconds(Work *w, const Step *step);
 
-/* Whether the job is a replacement whose dead member has to leave before the restarts, to save the quorum. */
-bool forecast_removes_dead_early(const Work *w);
+/* Returns whether a step of the job may stop the host's member, and start it again. */
+bool forecast_stops_member(Work *w, const Host *h);

@@ -159,26 +159,6 @@ int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
         return inspect_survey(&hosts, w->job, flags, v);
 }
 
-int view_gather_survey_and_data(Work *w, SurveyFlags flags, View *v) {
-        int r;
-
-        r = view_gather_survey(w, flags, v);
-        if (r < 0)
-                return r;
-
-        return view_compare_data(w, v);
-}
-
-int view_gather_facts_and_metrics(Work *w, View *v) {
-        int r;
-
-        r = view_gather_hosts(w, DETAIL_FACTS, v);
-        if (r < 0)
-                return r;
-
-        return view_query_metrics(w, v);
-}
-
 /* ---- the whole installation ---- */
 
 static int add_examined_hosts(Work *w, char *const *addresses) {

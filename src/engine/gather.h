@@ -20,8 +20,6 @@ int view_query_metrics(Work *w, View *v) _must_check_;
 int view_compare_data(Work *w, View *v) _must_check_;
 int view_gather_hosts(Work *w, HostDetail detail, View *v) _must_check_;
 int view_gather_survey(Work *w, SurveyFlags flags, View *v) _must_check_;
-int view_gather_survey_and_data(Work *w, SurveyFlags flags, View *v) _must_check_;
-int view_gather_facts_and_metrics(Work *w, View *v) _must_check_;
 
 /* Lists and queries the members for a job that has a roster. Fails unless one of its voters gives a quorum's list. */
 int view_gather_members(Work *w, View *v, char **reterr) _must_check_;

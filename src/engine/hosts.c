@@ -2,11 +2,11 @@
 
 #include "hosts.h"
 
-#include <pthread.h>
-
 #include "basic/error.h"
+#include "basic/threads.h"
 #include "engine/recover/lost-host.h"
 #include "engine/steps/steps.h"
+#include "notes.h"
 
 int skip_step(char **ret_why, const char *why) {
         (void) fail(ret_why, -EALREADY, "%s", why);
@@ -77,8 +77,8 @@ static int relay_host(Work *w, Host *h, char **reterr) {
         int r = 0;
 
         if (!h->relayed)
-                h->relayed = json_deep_copy(json_object_get(txn_recall(w->transaction, "relayed"), h->address))
-                                     ?: json_array();
+                h->relayed =
+                        json_deep_copy(json_object_get(NOTES(w, engine_notes).relayed, h->address)) ?: json_array();
         for (size_t i = 0; i < w->steps.n && r >= 0; i++) {
                 const Step *s = w->steps.steps[i];
                 const char *const *script = work_changes(s, h) && txn_was_begun(w->transaction, s) ? s->scripts : NULL;
@@ -99,17 +99,15 @@ static bool should_relay(const Work *w, const Host *h) {
 
 /* That lines cannot be had is no reason to do anything else. */
 void relay_scripts(Work *w) {
-        const json_t *before = txn_recall(w->transaction, "relayed");
-        json_t *relayed = before ? json_deep_copy(before) : json_object();
+        const json_t *before = NOTES(w, engine_notes).relayed;
+        _cleanup_json_ json_t *relayed = before ? json_deep_copy(before) : json_object();
 
         (void) (on_hosts(w, should_relay, relay_host, NULL) < 0);
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (json_array_size(h->relayed) > 0)
                         (void) json_object_set(relayed, h->address, h->relayed);
-        if (json_object_size(relayed) == 0 || json_equal(relayed, before))
-                json_decref(relayed);
-        else
-                (void) (txn_remember(w->transaction, "relayed", relayed, NULL) < 0);
+        if (json_object_size(relayed) > 0 && !json_equal(relayed, before))
+                (void) (NOTE(w, engine_notes, relayed, relayed, NULL) < 0);
 }
 
 /* ---- all hosts at once ---- */
@@ -119,17 +117,14 @@ typedef struct Thread {
         Host *host;
         HostQuery query;
         void *userdata;
-        pthread_t id;
-        bool runs;
         int r;
         char *why;
 } Thread;
 
-static void *run_host_thread(void *userdata) {
+static void run_host_thread(void *userdata) {
         Thread *t = userdata;
 
         t->r = t->query(t->w, t->host, t->userdata, &t->why);
-        return NULL;
 }
 
 /* Returns the threads that have ended, followed by one without a host; NULL on OOM. */
@@ -143,13 +138,7 @@ static Thread *run_threads(Work *w, bool (*wanted)(const Work *w, const Host *h)
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (!wanted || wanted(w, h))
                         threads[n++] = (Thread){ .w = w, .host = h, .query = query, .userdata = userdata };
-        for (size_t i = 1; i < n; i++)
-                threads[i].runs = pthread_create(&threads[i].id, NULL, run_host_thread, threads + i) == 0;
-        for (size_t i = 0; i < n; i++)
-                if (threads[i].runs)
-                        (void) pthread_join(threads[i].id, NULL);
-                else
-                        (void) run_host_thread(threads + i); /* the first, and what there was no thread for */
+        run_in_parallel(run_host_thread, threads, n, sizeof(Thread));
         return threads;
 }
 
@@ -197,4 +186,15 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
 
 int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
         return on_hosts_with(w, wanted, run_host_work, &work, reterr);
+}
+
+int describe_this_host(const Work *w, HostFacts *ret, char **reterr) {
+        _cleanup_(host_client_freep) HostClient *own = NULL;
+        int r;
+
+        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        if (r < 0)
+                return r;
+
+        return host_describe(own, CALL_TIMEOUT, ret, reterr);
 }

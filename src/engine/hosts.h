@@ -27,6 +27,9 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
 /* Refreshes h->facts. */
 int describe_host(Work *w, Host *h, char **reterr) _must_check_;
 
+/* Needs no roster. */
+int describe_this_host(const Work *w, HostFacts *ret, char **reterr) _must_check_;
+
 /* Selects hosts for on_hosts(). */
 static inline bool is_member(const Work *w, const Host *h) {
         return host_is_member(h);

@@ -10,18 +10,49 @@
 #include "protocol/job-kind.h"
 #include "txn/step.h"
 
+struct Aftermath;
 struct Host;
 struct Work;
 
+/* All that the engine knows of a kind, beside its traits. Every function may be NULL. */
 typedef struct Plan {
         const Step *const *steps;
         unsigned n;
-        int (*undo_commit)(struct Work *w, char **reterr); /* as TxnOps has it; NULL: nothing to undo */
-        char *(*missing)(struct Work *w); /* as TxnOps has it, beside what holds for every job; may be NULL */
-        /* Does to a host that has missed them what the steps after the point of no return do; NULL: finish_host(). */
+
+        /* ---- the kind's share in the skeleton, steps/skeleton.h ---- */
+
+        const struct Examination *examination;
+        const struct Verification *verification;
+        /* Returns the job whose lock this one takes over on a host. Without the function, the request names it. */
+        const char *(*stale_lock)(const struct Work *w, const struct Host *h);
+        void (*state_free)(void *state); /* frees Work.state */
+
+        /* ---- recovery ---- */
+
+        bool decides_without_etcd; /* the recovery needs no root client */
+        /* Tells the roster what a dead worker may have done, from the job's log. */
+        void (*recall)(struct Work *w);
+        int (*undo_commit)(struct Work *w, char **reterr); /* as TxnOps has it */
+        /* Undoes requests of this host that reached etcd after another host had rolled the job back. */
+        int (*undo_late)(struct Work *w, char **reterr);
+        /* Repeats the steps after the point of no return for a host that has missed them. Without the function, the host
+ * gets the step "finish" if the plan has it. */
         int (*finish_host)(struct Work *w, struct Host *h, char **reterr);
-        bool decides_without_etcd; /* its recovery needs no root client */
+
+        /* ---- the end; the caller frees the sentences ---- */
+
+        /* Returns a sentence on what the job has not achieved, which makes it a failed one, or NULL. */
+        char *(*missing)(struct Work *w);
+        /* The same for a job that another host has completed, with only the steps up to "unlock". */
+        char *(*missing_after_takeover)(struct Work *w);
+        bool (*is_refusal)(const struct Work *w);                                /* as TxnOps has it */
+        void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see left-to-do.h */
 } Plan;
+
+#define PLAN_STEPS(array) .steps = (array), .n = ELEMENTSOF(array)
+
+/* Finds a kind by its name; NULL names the default kind. Returns NULL for an unknown name. */
+typedef const Plan *(*PlanLookup)(const char *name, const JobKind **ret_kind);
 
 typedef struct StepList {
         const Step **steps; /* those with a node are owned */

@@ -8,7 +8,6 @@
 #include "gather.h"
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
-#include "kinds/plans.h"
 #include "resolve.h"
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
@@ -76,10 +75,11 @@ static int cluster_status(Work *w, json_t **ret, char **reterr) {
 
 /* Adds the cluster and the forecast to the answer. Fails if the job would be refused. */
 static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *cluster = NULL, *forecast = NULL;
+        _cleanup_json_ json_t *cluster = NULL;
+        _cleanup_(forecast_done) Forecast forecast = {};
         int r = w->steps.steps[0]->apply(w, reterr);
 
-        if (w->request->kind == &kind_restore) /* it needs no cluster */
+        if (w->plan->decides_without_etcd) /* it needs no cluster */
                 (void) (cluster_status(w, &cluster, NULL) < 0);
         else
                 RET_GATHER(r, cluster_status(w, &cluster, r < 0 ? NULL : reterr));
@@ -91,8 +91,11 @@ static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
                 warn_of_version(w, cluster);
                 warn_of_locks(w);
         }
-        forecast = forecast_job(w);
-        return forecast && json_object_update(answer, forecast) >= 0 ? 0 : -ENOMEM;
+        r = forecast_job(w, &w->steps, &forecast);
+        if (r < 0)
+                return r;
+
+        return json_object_update_new(answer, forecast_write(&forecast)) < 0 ? -ENOMEM : 0;
 }
 
 static int probe_job(Work *w, const json_t *request, json_t *answer) {
@@ -172,13 +175,16 @@ static int answer_to(Work *w, const json_t *request, json_t *answer, char **rete
         return json_object_set(answer, "cluster", cluster) < 0 ? -ENOMEM : 0;
 }
 
-json_t *probe_run(const char *request, const char *dir, int cancel_fd) {
+json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int cancel_fd) {
         _cleanup_json_ json_t *asked = json_loads(request, JSON_REJECT_DUPLICATES, NULL), *answer = json_object();
         _cleanup_(work_freep) Work *w = NULL;
         _cleanup_free_ char *why = NULL;
+        _cleanup_(job_order_done) JobOrder order = {};
         int r;
 
-        r = json_is_object(asked) && answer ? work_new_probe(asked, dir, cancel_fd, &w, &why) : -EINVAL;
+        r = job_order_read(asked, &order, &why);
+        if (r >= 0)
+                r = work_new_probe(&order, lookup, dir, cancel_fd, &w, &why);
         if (r >= 0)
                 r = answer_to(w, asked, answer, &why);
         return r < 0 ? json_pack("{ss}", "error", error_text(why, r)) : TAKE_PTR(answer);

@@ -2,6 +2,8 @@
 
 #include "roster.h"
 
+#include <assert.h>
+
 #include "basic/error.h"
 #include "work.h"
 
@@ -27,7 +29,15 @@ void roster_done(Roster *roster) {
         free(roster->hosts);
         free(roster->cluster_id);
         json_decref(roster->baseline);
+        etcd_members_free(roster->examined);
         *roster = (Roster){};
+}
+
+int roster_set_cluster_id(Roster *roster, const char *id) {
+        assert(!roster->cluster_id);
+
+        roster->cluster_id = strdup(id);
+        return roster->cluster_id ? 0 : -ENOMEM;
 }
 
 uint64_t roster_election_timeout(const Roster *roster) {

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "etcd/etcd-client.h"
 #include "inspect/host-role.h"
 #include "remote/host-client.h"
 #include "txn/step.h"
@@ -53,11 +54,13 @@ typedef struct Roster {
         size_t n_hosts;
         uint64_t saved_election_usec; /* as plan.json has it, for a recovery, which has no facts of the hosts */
         uint64_t etcd_cluster_id;     /* 0: not known, as in a recovery */
-        json_t *baseline; /* the findings of the preflight (inspect/checks/check.h); NULL: it ran no such checks */
-        bool decided;     /* a restore goes forward; in every host's copy of the plan before any member starts */
+        json_t *baseline;      /* the findings of the preflight (inspect/checks/check.h); NULL: it ran no such checks */
+        bool decided;          /* the job goes forward, whoever recovers it; set before any member acts on that */
+        EtcdMembers *examined; /* the member list that the roster was made from; NULL: no quorum gave one */
 } Roster;
 
 void roster_done(Roster *roster);
+int roster_set_cluster_id(Roster *roster, const char *id) _must_check_;
 
 /* Returns the longest election timeout of the hosts' etcd, and at least etcd's default of one second. */
 uint64_t roster_election_timeout(const Roster *roster);
@@ -124,6 +127,7 @@ enum {
         CHANGES_THIS_HOST = 1 << 0, /* where the job runs */
         CHANGES_MEMBERS = 1 << 1,
         CHANGES_NEW = 1 << 2, /* the nodes that the job adds; of a step for one of them, that one */
+        CHANGES_ALL = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
 };
 
 /* Returns whether these bits of the step select the host. */

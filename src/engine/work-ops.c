@@ -8,10 +8,7 @@
 #include "engine/recover/undo-job.h"
 #include "engine/steps/verify.h"
 #include "hosts.h"
-#include "kinds/install/left-to-do.h"
-#include "kinds/plans.h"
-#include "kinds/rehearse/problems.h"
-#include "kinds/remove/remove.h"
+#include "left-to-do.h"
 #include "systemd/host-state.h"
 #include "window.h"
 #include "work.h"
@@ -48,7 +45,7 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, char *
 
 static int undo_commit(void *world, char **reterr) {
         Work *w = world;
-        const Plan *plan = plan_of(w->request->kind);
+        const Plan *plan = w->plan;
 
         return plan->undo_commit ? plan->undo_commit(w, reterr) : 0;
 }
@@ -140,14 +137,14 @@ static void pause_before_retry(void *world, uint64_t usec) {
 
 static char *missing(void *world) {
         Work *w = world;
-        const Plan *plan = plan_of(w->request->kind);
+        const Plan *plan = w->plan;
         char *text = plan->missing ? plan->missing(w) : NULL;
 
         left_to_do_report(w);
         if (text)
                 return text;
         if (txn_is_back(w->transaction))
-                return replace_missing(w);
+                return verify_failure(w);
         return lost_host_missing(w) ?: verify_failure(w);
 }
 
@@ -155,14 +152,11 @@ static bool going_down(void *world) {
         return host_goes_down();
 }
 
-/* What is left of a job whose nodes are members already: the installer's run. */
 static int may_begin(void *world, const Step *step, char **reterr) {
         const Work *w = world;
         int r;
 
-        if (w->present && !step->abandon)
-                return skip_step(reterr, "the nodes are already members of the cluster");
-        if (w->needless)
+        if (work_skips(w, step))
                 return skip_step(reterr, w->needless);
         r = window_check(world, step->name, reterr);
         return r < 0 ? r : 1;
@@ -172,9 +166,10 @@ static char *canceled(void *world) {
         return window_canceled(world);
 }
 
-/* A rehearsal ends as the addition would. */
 static bool is_refusal(void *world) {
-        return problems_refuse_addition(world);
+        const Work *w = world;
+
+        return w->plan->is_refusal && w->plan->is_refusal(w);
 }
 
 static char *advice(void *world) {

@@ -4,15 +4,8 @@
 
 #include "basic/error.h"
 #include "basic/json-file.h"
-#include "disk/backup/backup-file.h"
-#include "kinds/plans.h"
+#include "notes.h"
 #include "systemd/host-state.h"
-
-int job_record_read(const char *path, json_t **ret, char **reterr) {
-        int r = json_file_read(path, ret, reterr);
-
-        return r == -ENOENT ? fail(reterr, r, "%s does not exist", path) : r;
-}
 
 static int load_config(Work *w, char **reterr) {
         _cleanup_strv_ char **warnings = NULL;
@@ -26,27 +19,36 @@ static int load_config(Work *w, char **reterr) {
         return 0;
 }
 
-static int load_request(Work *w, const JobKind *kind, const json_t *object, const char *source, char **reterr) {
+static int load_order(Work *w, const JobOrder *order, PlanLookup lookup, const char *source, char **reterr) {
+        const JobKind *kind;
         Request *request;
         int r;
+
+        w->lookup = lookup;
+        w->plan = lookup(order->kind, &kind);
+        if (!w->plan || (w->job && !order->kind))
+                return fail(reterr, -EBADMSG, "%s: the job's kind is unknown to this version of dhetcd", source);
+
+        w->notes = notes_new();
+        if (!w->notes)
+                return -ENOMEM;
 
         r = load_config(w, reterr);
         if (r < 0)
                 return r;
 
-        r = request_parse(kind, object, source, w->config, &request, reterr);
+        r = request_parse(kind, order, source, w->config, &request, reterr);
         if (r < 0)
                 return r;
-        w->request = request;
 
-        return plan_expand(plan_of(kind), strv_length(request->nodes), &w->steps);
+        w->request = request;
+        return plan_expand(w->plan, strv_length(request->nodes), &w->steps);
 }
 
-int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
+int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, char **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
-        _cleanup_json_ json_t *record = NULL;
+        _cleanup_(job_order_done) JobOrder order = {};
         _cleanup_free_ char *path = NULL;
-        const JobKind *kind;
         int r;
 
         if (!w)
@@ -54,22 +56,20 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
         if (!job_id_is_valid(job))
                 return fail(reterr, -EINVAL, "'%s' is not a valid job ID", job);
 
-        w->cancel_fd = w->installer_cancel_fd = cancel_fd;
+        w->cancel_fd = w->stop_fd = cancel_fd;
         w->job = strdup(job);
         w->dir = format("%s/%s", DHETCD_JOBS_DIR, job);
         path = format("%s/%s/job.json", DHETCD_JOBS_DIR, job);
         if (!w->job || !w->dir || !path)
                 return -ENOMEM;
 
-        r = job_record_read(path, &record, reterr);
+        r = job_order_load(path, &order, reterr);
+        if (r == -ENOENT)
+                return fail(reterr, r, "%s does not exist", path);
         if (r < 0)
                 return r;
 
-        kind = job_kind_from_string(json_get_string(record, "kind"));
-        if (!kind)
-                return fail(reterr, -EBADMSG, "%s: the job's kind is unknown to this version of dhetcd", path);
-
-        r = load_request(w, kind, record, path, reterr);
+        r = load_order(w, &order, lookup, path, reterr);
         if (r < 0)
                 return r;
 
@@ -77,24 +77,21 @@ int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) {
         return 0;
 }
 
-int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) {
+int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, int cancel_fd, Work **ret,
+                   char **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
-        const char *name = json_get_string(request, "kind");
-        const JobKind *kind = name ? job_kind_from_string(name) : &kind_add;
         int r;
 
         if (!w)
                 return -ENOMEM;
-        if (!kind)
-                return fail(reterr, -EINVAL, "unknown kind of job");
 
-        w->cancel_fd = w->installer_cancel_fd = cancel_fd;
+        w->cancel_fd = w->stop_fd = cancel_fd;
         w->reporter.warnings = json_array();
         w->dir = strdup(dir);
         if (!w->reporter.warnings || !w->dir)
                 return -ENOMEM;
 
-        r = load_request(w, kind, request, "the request", reterr);
+        r = load_order(w, order, lookup, "the request", reterr);
         if (r < 0)
                 return r;
 
@@ -114,7 +111,9 @@ Work *work_free(Work *w) {
         step_list_done(&w->steps);
         request_free((Request *) w->request);
         config_free(w->config);
-        backup_free(w->backup);
+        notes_free(w->notes);
+        if (w->state)
+                w->plan->state_free(w->state);
         free(w->taken_over_from);
         free(w->job);
         free(w->dir);

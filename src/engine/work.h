@@ -29,46 +29,55 @@ struct Work {
         char *job; /* its ID; NULL for a probe */
         char *dir; /* jobs/JOB */
         const Request *request;
+        const Plan *plan;
+        PlanLookup lookup; /* for the kinds of earlier jobs */
+        void *state;       /* of the kind, in this process alone; notes.h has the state that survives a crash */
         Config *config;
         Roster roster;
         Reporter reporter;
 
         StepList steps;
         const Step *step; /* the present one */
-        Txn *transaction;
+        Txn *transaction; /* NULL for a probe */
+        struct Notes *notes;
         Revert revert;
-        char *taken_over_from;   /* the job's host, where this is not it; NULL otherwise */
-        int cancel_fd;           /* readable: the operator wants it back; -1: too late */
-        int installer_cancel_fd; /* the same for the vendor's installer, also after the point of no return */
+        char *taken_over_from; /* the job's host, where this is not it; NULL otherwise */
+        int cancel_fd;         /* readable: the operator wants it back; -1: too late */
+        int stop_fd;           /* the same, also after the point of no return; -1 in a recovery */
 
         EtcdClient *etcd;
         EtcdAccess access;
         uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */
 
-        /* What the preflight and the backup have found. */
-        size_t present;        /* members of the cluster, where all of the nodes vote already; else 0 */
-        const char *needless;  /* why no further step has anything to do, static; or NULL */
-        struct Backup *backup; /* the one that is proved or restored; owned */
-        uint64_t db_size;      /* bytes of the largest member's database */
-        uint64_t copy_rate;    /* how fast they were read, bytes a second; 0: not known yet */
+        /* What the examination and the backup have found. */
+        const char *needless; /* why no further step has anything to do, static; or NULL */
+        uint64_t db_size;     /* bytes of the largest member's database */
+        uint64_t copy_rate;   /* how fast they were read, bytes a second; 0: not known yet */
 };
 
 /* Reads job.json and configuration; no connection is made yet. */
-int work_load(const char *job, int cancel_fd, Work **ret, char **reterr) _must_check_;
+int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, char **reterr) _must_check_;
 Work *work_free(Work *w);
 DEFINE_CLEANUP(Work *, work_free)
 
-/* Creates a Work for a probe, without a job. `request` is {"nodes": […], "options": {…}}, `dir` is where it may keep
- * files. */
-int work_new_probe(const json_t *request, const char *dir, int cancel_fd, Work **ret, char **reterr) _must_check_;
-
-/* Reads job.json or plan.json. */
-int job_record_read(const char *path, json_t **ret, char **reterr) _must_check_;
+/* Creates a Work for a probe, without a job. `dir` is where it may keep files. */
+int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, int cancel_fd, Work **ret,
+                   char **reterr) _must_check_;
 
 /* That step of the plan, as the job does it for a node (0: for the job); NULL where it does not. */
 const Step *work_step(const Work *w, const Step *of_plan, unsigned node);
 static inline bool work_was_begun(const Work *w, const Step *of_plan, unsigned node) {
         return txn_was_begun(w->transaction, work_step(w, of_plan, node));
+}
+
+/* Returns whether the job had finished, and "dhetcd rollback" has undone its point of no return. */
+static inline bool work_is_reverted(const Work *w) {
+        return txn_is_back(w->transaction) && txn_is_reverted(w->transaction);
+}
+
+/* A needless job skips all steps but those that the transaction does not control, such as the vendor's installer. */
+static inline bool work_skips(const Work *w, const Step *step) {
+        return w->needless && !step->abandon;
 }
 
 /* Returns the path of the generated package, which only root may read. Caller frees. */

@@ -4,42 +4,45 @@
 
 #include <assert.h>
 
-#include "basic/json-file.h"
 #include "protocol/job-kind.h"
 
 /* ---- the jobs of this host ---- */
 
-json_t *newest_job(bool (*matches)(const json_t *job, const char *what), const char *what) {
+bool newest_job(bool (*matches)(const JobRecord *job, const void *what), const void *what, JobRecord *ret) {
         _cleanup_(closedirp) DIR *d = opendir(DHETCD_JOBS_DIR);
-        json_t *newest = NULL;
+        bool found = false;
         struct dirent *e;
 
         while (d && (e = readdir(d))) {
+                _cleanup_(job_record_done) JobRecord job = {};
                 _cleanup_free_ char *path = NULL;
-                _cleanup_json_ json_t *job = NULL;
 
                 if (!job_id_is_valid(e->d_name))
                         continue;
                 path = format("%s/%s/job.json", DHETCD_JOBS_DIR, e->d_name);
-                if (!path || json_file_read(path, &job, NULL) < 0 || !matches(job, what))
+                if (!path || job_record_load(path, &job, NULL) < 0 || !matches(&job, what))
                         continue;
-                if (json_get_integer(job, "queued_usec", 0) <= json_get_integer(newest, "queued_usec", -1))
+                if (found && job.order.queued_usec <= ret->order.queued_usec)
                         continue;
-                json_decref(newest);
-                newest = TAKE_PTR(job);
+
+                job_record_done(ret);
+                *ret = job;
+                job = (JobRecord){};
+                found = true;
         }
-        return newest;
+        return found;
 }
 
-static bool ran_installer(const json_t *job, const char *unused) {
-        return streq(json_get_string(job, "state"), "succeeded") &&
-               json_get_string(json_object_get(job, "options"), "installer-dir");
+static bool ran_installer(const JobRecord *job, const void *unused) {
+        return streq(job->state, "succeeded") && json_get_string(job->order.options, "installer-dir");
 }
 
 static char *last_installer_dir(void) {
-        _cleanup_json_ json_t *job = newest_job(ran_installer, NULL);
+        _cleanup_(job_record_done) JobRecord job = {};
 
-        return copy_or_null(json_get_string(json_object_get(job, "options"), "installer-dir"));
+        if (!newest_job(ran_installer, NULL, &job))
+                return NULL;
+        return strdup(json_get_string(job.order.options, "installer-dir"));
 }
 
 /* ---- the file ---- */
@@ -92,7 +95,7 @@ static int add_etcd_address(const InspectedHosts *hosts, CnfNode *node) {
         return 0;
 }
 
-static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_removed) {
+static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_removed, const void *userdata) {
         int r;
 
         STRV_FOREACH (member, members) {
@@ -113,7 +116,7 @@ static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_r
                         continue;
                 if (node->unresolved && s->missing)
                         list = &s->unresolved;
-                else if (was_removed && was_removed(node))
+                else if (was_removed && was_removed(node, userdata))
                         list = &s->removed;
                 r = strv_append(list, cnf_node_label(node) ?: "?");
                 if (r < 0)
@@ -133,7 +136,7 @@ char *find_installer_dir(void) {
 }
 
 int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,
-                CnfStatus *ret) {
+                const void *userdata, CnfStatus *ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_status_done) CnfStatus s = {};
         int r;
@@ -156,7 +159,7 @@ int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *memb
 
         s.has_errors = cluster_cnf_error(cnf);
         if (!s.has_errors) {
-                r = compare_nodes(&s, members, was_removed);
+                r = compare_nodes(&s, members, was_removed, userdata);
                 if (r < 0)
                         return r;
         }

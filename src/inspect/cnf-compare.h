@@ -6,6 +6,7 @@
 
 #include "deephaven/cnf/cnf-nodes.h"
 #include "gather.h"
+#include "protocol/job-record.h"
 
 typedef struct CnfStatus {
         CnfNodes *nodes;
@@ -20,11 +21,11 @@ typedef struct CnfStatus {
 void cnf_status_done(CnfStatus *s);
 
 /* Tells `removed` from `others`; may be NULL. */
-typedef bool (*CnfWasRemoved)(const CnfNode *node);
+typedef bool (*CnfWasRemoved)(const CnfNode *node, const void *userdata);
 
 /* Returns -ENOENT if there is no such file, and other errors if it cannot be read. */
 int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,
-                CnfStatus *ret) _must_check_;
+                const void *userdata, CnfStatus *ret) _must_check_;
 
 static inline bool cnf_status_differs(const CnfStatus *s) {
         return s->has_errors || s->missing || s->removed || s->others;
@@ -41,5 +42,5 @@ char *find_installer_dir(void);
 /* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
 char *cnf_command(const char *verb, const char *dir, char *const *hosts);
 
-/* The job.json of the job that was queued last among those that `matches` selects; NULL if there is none. */
-json_t *newest_job(bool (*matches)(const json_t *job, const char *what), const char *what);
+/* Finds the job that was queued last among those that `matches` selects. Returns whether there is one. */
+bool newest_job(bool (*matches)(const JobRecord *job, const void *what), const void *what, JobRecord *ret);

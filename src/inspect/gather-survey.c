@@ -238,7 +238,7 @@ static bool installer_cnf_is_current(const InspectedHosts *hosts, const View *v)
         FOREACH_VIEW_MEMBER (m, v)
                 if (!member_address(m) || strv_append(&members, m->address) < 0)
                         return false;
-        return path && inspect_cnf(hosts, path, members, /* was_removed= */ NULL, &cnf) >= 0 &&
+        return path && inspect_cnf(hosts, path, members, /* was_removed= */ NULL, NULL, &cnf) >= 0 &&
                !cnf_status_differs(&cnf) && !cnf.unresolved;
 }
 

@@ -16,3 +16,8 @@ const Plan *plan_of(const JobKind *kind) {
         assert(i < JOB_KINDS_COUNT);
         return plans[i];
 }
+
+const Plan *plan_find(const char *name, const JobKind **ret_kind) {
+        *ret_kind = name ? job_kind_from_string(name) : &kind_add;
+        return *ret_kind ? plan_of(*ret_kind) : NULL;
+}

@@ -13,3 +13,5 @@ KIND_LIST
 #undef X
 
 const Plan *plan_of(const JobKind *kind);
+
+const Plan *plan_find(const char *name, const JobKind **ret_kind); /* a PlanLookup */

@@ -12,3 +12,24 @@
 /* Questions to etcd while a view is gathered. */
 #define PROBE_TIMEOUT (4 * USEC_PER_SEC) /* somebody waits at a terminal, and endpoints are asked one after another */
 #define LIVENESS_TIMEOUT (3 * USEC_PER_SEC)
+
+/* ---- the skeleton ---- */
+
+#define RELOCK_TIMEOUT (60 * USEC_PER_SEC) /* after a new examination; the other job may be waiting for this one */
+#define GATE_TIMEOUT (10 * USEC_PER_SEC)   /* a member that is restarted is back by then */
+#define VERIFY_INTERVAL (2 * USEC_PER_SEC)
+#define ROLLBACK_VERIFY_TIMEOUT (30 * USEC_PER_SEC) /* for the members that remain to answer */
+
+/* ---- changes of the cluster ---- */
+
+#define REMOVE_TIMEOUT (30 * USEC_PER_SEC) /* etcd wants a quorum of the others connected for 5 s first */
+#define LEADER_TIMEOUT (15 * USEC_PER_SEC) /* an election takes some seconds on a busy machine */
+/* etcd gives a request up after five seconds and two election timeouts. The sixth second is a margin. */
+#define LATE_REQUEST (6 * USEC_PER_SEC)
+
+/* ---- hosts that a job went on without ---- */
+
+#define WATCH_INTERVAL (2 * USEC_PER_SEC)
+#define WATCH_RETRY (10 * USEC_PER_SEC)      /* after a host that is up could not be brought to the end */
+#define WATCH_BLIND (300 * USEC_PER_SEC)     /* ssh may reach a host in a way that a plain connection does not */
+#define WATCH_TIMEOUT (86400 * USEC_PER_SEC) /* dhetcd-recover.timer starts the next worker */

@@ -12,6 +12,7 @@ protocol_sources = files(
   'job-record.c',
   'membership-record.c',
   'method-files.c',
+  'proof.c',
   'roster.c',
   'survey.c',
 )

@@ -22,18 +22,9 @@ DEFINE_RECORD(RosterRecord, roster_record,
         FIELD_LIST(hosts, roster_host),
         FIELD(decided, .empty = EMPTY_OMIT));
 
-DEFINE_RECORD(PortableJob, portable_job,
-        FIELD(job),
-        FIELD(kind),
-        FIELD(nodes),
-        FIELD(options),
-        FIELD(uid, .absent = -1, .empty = EMPTY_OMIT),
-        FIELD(user),
-        FIELD(queued_usec));
-
 DEFINE_RECORD(PortablePlan, portable_plan,
         FIELD(coordinator),
-        FIELD_RECORD(job, portable_job),
+        FIELD_RECORD(job, job_order),
         FIELD_RECORD(plan, roster_record),
         FIELD(authorities),
         FIELD(revert));

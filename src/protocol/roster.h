@@ -4,6 +4,7 @@
 /* The hosts of a job, as they are stored. */
 
 #include "basic/record.h"
+#include "job-record.h"
 
 typedef struct RosterHost {
         const char *address, *hostname;
@@ -27,23 +28,11 @@ typedef struct RosterRecord {
 } RosterRecord;
 DECLARE_RECORD(RosterRecord, roster_record);
 
-/* The part of job.json that another host needs. */
-typedef struct PortableJob {
-        Pool *pool;
-        const char *job, *kind;
-        char *const *nodes;
-        const json_t *options;
-        int64_t uid; /* -1: unknown */
-        const char *user;
-        uint64_t queued_usec;
-} PortableJob;
-DECLARE_RECORD(PortableJob, portable_job);
-
 /* host/JOB/plan.json, on every host that the job has locked: with it another host can take the job over. */
 typedef struct PortablePlan {
         Pool *pool;
         const char *coordinator;
-        PortableJob job;
+        JobOrder job;
         RosterRecord plan;
         const char *authorities; /* PEM: what the job's etcd client trusts */
         bool revert;             /* the job had succeeded, and is being rolled back */

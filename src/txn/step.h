@@ -12,6 +12,8 @@ typedef struct StepForecast {
         bool skipped;            /* there will be nothing to do */
         unsigned restarts;       /* on which hosts the service is restarted, in the bits of Step.changes */
         bool perhaps;            /* … or not: `why` says when */
+        unsigned stops;          /* on which hosts it is stopped, for a later step to start it */
+        bool removes_dead;       /* after this step a dead member no longer counts towards the quorum */
         unsigned seconds;        /* 0: about one */
         unsigned outage_seconds; /* in which the cluster takes no writes; 0: as long as its restarts cause */
         const char *why;         /* a sentence without a full stop, static; NULL: nothing to say */

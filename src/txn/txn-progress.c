@@ -146,3 +146,7 @@ bool txn_is_back(const Txn *t) {
 bool txn_is_open(const Txn *t, const Step *step) {
         return progress_of(t, step) == STEP_BEGUN;
 }
+
+bool txn_is_reverted(const Txn *t) {
+        return t->reverted;
+}

@@ -120,6 +120,9 @@ bool txn_is_open(const Txn *t, const Step *step);
 /* Returns whether the point of no return is undone, so that only the hosts remain to be rolled back. */
 bool txn_is_back(const Txn *t);
 
+/* Returns whether the transaction had succeeded, and txn_revert() was called. */
+bool txn_is_reverted(const Txn *t);
+
 /* What a step must know again after a crash: a durable record in the log. `value` is stolen, also on failure. The
  * newest value of a key is recalled, borrowed; NULL where none. */
 int txn_remember(Txn *t, const char *key, json_t *value, char **reterr) _must_check_;

@@ -187,7 +187,7 @@ static int probe_and_print(const char *request, int cancel_fd) {
                 fprintf(stderr, "RUNTIME_DIRECTORY is not set\n");
                 return EXIT_USAGE;
         }
-        answer = probe_run(request, dir, cancel_fd);
+        answer = probe_run(request, plan_find, dir, cancel_fd);
         if (!answer || json_dumpf(answer, stdout, JSON_COMPACT) < 0 || putchar('\n') == EOF || fflush(stdout) == EOF)
                 return EXIT_REFUSED;
         return EXIT_SUCCEEDED;
@@ -288,7 +288,8 @@ int main(int argc, char *argv[]) {
         cancel_fd = open_cancel_fd();
         if (verb != WATCH)
                 inhibit_shutdown();
-        r = work_load(argv[2], verb == RECOVER || verb == RETRY || verb == FOLLOW ? -1 : cancel_fd, &w, &why);
+        r = work_load(argv[2], plan_find, verb == RECOVER || verb == RETRY || verb == FOLLOW ? -1 : cancel_fd, &w,
+                      &why);
         if (r >= 0)
                 r = work(w, verb, budget, argc == 5 ? argv[4] : NULL, &state, &why);
         if (r < 0) {

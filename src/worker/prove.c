@@ -16,12 +16,11 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/json-file.h"
 #include "basic/process.h"
 #include "disk/backup/backup-file.h"
 #include "disk/restore-program.h"
-#include "engine/backup/proof.h"
 #include "etcd/etcd-client.h"
+#include "protocol/proof.h"
 
 #define PEER_URL "http://127.0.0.1:2380"
 #define CLIENT_URL "https://127.0.0.1:2379"
@@ -34,7 +33,7 @@
 #define READ_TIMEOUT (600 * USEC_PER_SEC)
 
 typedef struct Proof {
-        json_t *request;
+        ProofRequest request;
         int cancel_fd;
         int lock;      /* of the directory that the scratch folder is in */
         char *scratch; /* the working directory; NULL until it is ours */
@@ -50,7 +49,7 @@ static void proof_done(Proof *p) {
                 (void) (remove_tree(p->scratch) < 0);
         free(p->scratch);
         closep(&p->lock);
-        json_decref(p->request);
+        proof_request_done(&p->request);
 }
 
 /* systemd ends the unit at its deadline, which cancels every wait here. */
@@ -79,7 +78,7 @@ static int check_network(char **reterr) {
 
 /* One proof runs at a time. It also removes what a power cut has left of an earlier one. */
 static int enter_scratch(Proof *p, uint64_t needed, char **reterr) {
-        const char *parent = json_get_string(p->request, "scratch") ?: "";
+        const char *parent = p->request.scratch;
         struct statvfs fs;
         int r;
 
@@ -185,7 +184,7 @@ static int restore_data(Proof *p, const char *snapshot, bool has_checksum, char 
 
 static int start_etcd(Proof *p, char **reterr) {
         const char *const command[] = {
-                json_get_string(p->request, "etcd") ?: "etcd",
+                p->request.etcd,
                 "--name=proof",
                 "--data-dir=data",
                 "--listen-peer-urls=" PEER_URL,
@@ -204,14 +203,14 @@ static int start_etcd(Proof *p, char **reterr) {
 /* ---- logging in and reading ---- */
 
 /* Returns 1 with a client that has logged in, or 0 if etcd refuses the password. Waits for etcd's start. */
-static int log_in(Proof *p, const json_t *login, EtcdClient **ret, char **reterr) {
+static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, char **reterr) {
         for (;;) {
                 _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
                 int r, status;
 
                 if (path_exists(CERTIFICATE) > 0) {
-                        r = etcd_client_new(&(EtcdOptions){ .user = json_get_string(login, "user") ?: "",
-                                                            .password = json_get_string(login, "password") ?: "",
+                        r = etcd_client_new(&(EtcdOptions){ .user = login->user,
+                                                            .password = login->password,
                                                             .ca_file = CERTIFICATE,
                                                             .cancel_fd = p->cancel_fd },
                                             &c, reterr);
@@ -236,7 +235,7 @@ static int log_in(Proof *p, const json_t *login, EtcdClient **ret, char **reterr
 }
 
 /* The hash makes etcd read every key and value. */
-static int read_data(EtcdClient *c, json_t *result, char **reterr) {
+static int read_data(EtcdClient *c, ProofResult *result, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *alarms = NULL;
         EtcdHash hash;
@@ -252,18 +251,18 @@ static int read_data(EtcdClient *c, json_t *result, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (json_object_update_new(result, json_pack("{sI ss ss*}", "revision", (json_int_t) status.revision, "version",
-                                                     status.version, "alarms", alarms)) < 0)
+        result->revision = status.revision;
+        result->alarms = pool_strdup(&result->pool, alarms);
+        if (alarms && !result->alarms)
                 return -ENOMEM;
         return 0;
 }
 
-static int try_logins(Proof *p, json_t *result, char **reterr) {
-        _cleanup_json_ json_t *works = json_array();
-        json_t *login;
-        size_t i;
+static int try_logins(Proof *p, ProofResult *result, char **reterr) {
+        json_t *works = pool_take_json(&result->pool, json_array());
 
-        json_array_foreach (json_object_get(p->request, "logins"), i, login) {
+        result->logins = works;
+        FOREACH_ITEM (login, &p->request, logins) {
                 _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
                 int r;
 
@@ -272,14 +271,14 @@ static int try_logins(Proof *p, json_t *result, char **reterr) {
                         return r;
                 if (json_array_append_new(works, json_boolean(r > 0)) < 0)
                         return -ENOMEM;
-                if (r == 0 || !json_is_true(json_object_get(login, "reads")) || json_object_get(result, "revision"))
+                if (r == 0 || !login->reads || result->revision > 0)
                         continue;
 
                 r = read_data(c, result, reterr);
                 if (r < 0)
                         return r;
         }
-        return json_object_set(result, "logins", works) < 0 ? -ENOMEM : 0;
+        return 0;
 }
 
 /* ---- all of it ---- */
@@ -315,7 +314,7 @@ static int replace_by_copy(Backup **b, char **reterr) {
         return 0;
 }
 
-static int prove(Proof *p, json_t *result, char **reterr) {
+static int prove(Proof *p, ProofResult *result, char **reterr) {
         _cleanup_(backup_freep) Backup *b = NULL;
         bool copied;
         int r;
@@ -323,7 +322,7 @@ static int prove(Proof *p, json_t *result, char **reterr) {
         r = check_network(reterr);
         if (r < 0)
                 return r;
-        r = backup_open_fd(STDIN_FILENO, json_get_string(p->request, "name") ?: "the backup", &b, reterr);
+        r = backup_open_fd(STDIN_FILENO, p->request.name, &b, reterr);
         if (r < 0)
                 return r;
 
@@ -334,10 +333,11 @@ static int prove(Proof *p, json_t *result, char **reterr) {
         r = copied ? replace_by_copy(&b, reterr) : 0;
         if (r < 0)
                 return r;
-        r = backup_check(b, json_get_string(p->request, "sha256"), reterr);
+        r = backup_check(b, p->request.sha256, reterr);
         if (r < 0)
                 return r;
-        if (json_object_set_new(result, "sha256", json_string(b->sha256)) < 0)
+        result->sha256 = pool_strdup(&result->pool, b->sha256);
+        if (!result->sha256)
                 return -ENOMEM;
 
         r = restore_data(p, copied ? BACKUP_SNAPSHOT : "/proc/self/fd/0", b->has_checksum, reterr);
@@ -353,17 +353,17 @@ int prove_run(const char *dir, int cancel_fd, char **reterr) {
         _cleanup_free_ char *request = format("%s/" PROOF_REQUEST, dir), *path = format("%s/" PROOF_RESULT, dir),
                             *why = NULL;
         _cleanup_(proof_done) Proof p = { .cancel_fd = cancel_fd, .lock = -EBADF };
-        _cleanup_json_ json_t *result = json_object();
+        _cleanup_(proof_result_done) ProofResult result = {};
         int r;
 
-        if (!request || !result)
+        if (!request)
                 return -ENOMEM;
-        r = json_file_read(request, &p.request, reterr);
+        r = proof_request_load(request, &p.request, reterr);
         if (r < 0)
                 return r;
 
-        r = prove(&p, result, &why);
-        if (r < 0 && json_object_update_new(result, json_pack("{si ss}", "error", r, "why", error_text(why, r))) < 0)
-                return -ENOMEM;
-        return json_file_write(path, result, reterr);
+        result.error = prove(&p, &result, &why);
+        if (result.error < 0)
+                result.why = error_text(why, result.error);
+        return proof_result_save(path, &result, reterr);
 }

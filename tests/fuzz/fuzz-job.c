@@ -7,6 +7,7 @@
 #include "basic/fs.h"
 #include "dhetcdd/job.h"
 #include "engine/work.h"
+#include "kinds/plans.h"
 
 /* What is read is written, and read again as the same. */
 static void check_job(const json_t *text) {
@@ -30,7 +31,15 @@ static void check_job(const json_t *text) {
 static Work *load(const json_t *request) {
         _cleanup_free_ char *why = NULL;
         Work *w = NULL;
-        int r = work_new_probe(request, fuzz_dir(), -1, &w, &why);
+        _cleanup_(job_order_done) JobOrder order = {};
+        int r;
+
+        r = job_order_read(request, &order, &why);
+        MUST_EXPLAIN(r, why);
+        if (r < 0)
+                return NULL;
+
+        r = work_new_probe(&order, plan_find, fuzz_dir(), -1, &w, &why);
 
         MUST_EXPLAIN(r, why);
         return w;

@@ -5,11 +5,11 @@
 #include "basic/fs.h"
 #include "engine/forecast.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "engine/window.h"
-#include "kinds/add/preflight.h"
+#include "kinds/add/add.h"
 #include "kinds/plans.h"
 #include "test-util.h"
+#include "work-fixture.h"
 
 #define GIB ((uint64_t) 1 << 30)
 #define URL(n) "https://10.9.0." #n ":2380"
@@ -60,7 +60,7 @@ static void test_steps(void **state) {
 
                 assert_string_equal(s->name, names[i]);
                 assert_non_null(s->title);
-                assert_int_equal(s->refuses, s == &step_preflight || s == &step_lock);
+                assert_int_equal(s->refuses, s->apply == examine_apply || s->apply == lock_apply);
                 assert_int_equal(s->point_of_no_return, s == &step_promote);
                 assert_int_equal(s->happened != NULL, s->point_of_no_return);
         }
@@ -70,7 +70,8 @@ static void test_steps(void **state) {
 static void test_undo(void **state) {
         for (size_t i = 0; !plan_add.steps[i]->point_of_no_return; i++) {
                 const Step *s = plan_add.steps[i];
-                bool changes = s->changes != 0 || s == &step_lock || s == &step_add_early || s == &step_add_learner;
+                bool changes =
+                        s->changes != 0 || s->apply == lock_apply || s == &step_add_early || s == &step_add_learner;
 
                 assert_int_equal(s->undoes != NULL, changes);
         }
@@ -83,14 +84,12 @@ static void test_others_were_asked(void **state) {
                                                 { "repair", "repair-lock" } };
 
         for (size_t i = 0; i < ELEMENTSOF(locks); i++) {
-                _cleanup_json_ json_t *request =
-                        json_pack("{ss s[s] s{}}", "kind", locks[i][0], "nodes", "10.9.0.2", "options");
                 char dir[] = "/tmp/test-plan-XXXXXX";
                 _cleanup_(work_freep) Work *w = NULL;
                 TxnLog *log = NULL;
 
                 assert_non_null(mkdtemp(dir));
-                assert_return_code(work_new_probe(request, dir, -1, &w, NULL), 0);
+                w = work_fixture(locks[i][0], NODES("10.9.0.2"), "{}", dir);
                 assert_return_code(txn_log_open(dir, /* create= */ true, &log, NULL), 0);
                 assert_return_code(txn_log_append(log, "intent", &(TxnRecord){ .step = locks[i][1] }, NULL), 0);
                 txn_log_free(log);
@@ -141,16 +140,7 @@ static EtcdMembers *make_members(const char *const *list) {
 }
 
 static Work *make_addition(const char *const *nodes, const char *options) {
-        _cleanup_json_ json_t *request =
-                json_pack("{so so}", "nodes", json_array(), "options", json_loads(options, 0, NULL));
-        _cleanup_free_ char *why = NULL;
-        Work *w;
-
-        for (; *nodes; nodes++)
-                json_array_append_new(json_object_get(request, "nodes"), json_string(*nodes));
-        if (work_new_probe(request, "/nonexistent", -1, &w, &why) < 0)
-                fail_msg("%s", why);
-        return w;
+        return work_fixture("add", nodes, options, "/nonexistent");
 }
 
 static char *joined_nodes(const Work *w) {
@@ -338,9 +328,14 @@ static void test_window(void **state) {
 
 static void test_forecast(void **state) {
         _cleanup_(work_freep) Work *w = planned(two_nodes, "{\"restart\":\"always\"}");
-        _cleanup_json_ json_t *job = forecast_job(w);
-        const json_t *steps = json_object_get(job, "steps");
+        _cleanup_(forecast_done) Forecast forecast = {};
+        _cleanup_json_ json_t *job = NULL;
+        const json_t *steps;
         json_int_t seconds = 0;
+
+        assert_return_code(forecast_job(w, &w->steps, &forecast), 0);
+        job = forecast_write(&forecast);
+        steps = json_object_get(job, "steps");
 
         assert_int_equal(json_array_size(steps), w->steps.n);
         for (size_t i = 0; i < w->steps.n; i++) {

@@ -8,13 +8,10 @@
 #include "engine/work.h"
 #include "inspect/gather.h"
 #include "test-util.h"
+#include "work-fixture.h"
 
 static Work *make_work(const char *dir) {
-        _cleanup_json_ json_t *request = json_pack("{s[s] s{}}", "nodes", "10.9.0.9", "options");
-        Work *w;
-
-        assert_return_code(work_new_probe(request, dir, -1, &w, NULL), 0);
-        return w;
+        return work_fixture("add", NODES("10.9.0.9"), "{}", dir);
 }
 
 static void add_member(Work *w, const char *address, const json_t *settings) {

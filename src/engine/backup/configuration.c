@@ -9,6 +9,8 @@
 #include "basic/untrusted-path.h"
 #include "deephaven/cnf/cluster-cnf.h"
 #include "deephaven/package.h"
+#include "deephaven/tls/package-tls.h"
+#include "deephaven/yaml/config-yaml.h"
 #include "disk/roots.h"
 #include "proof.h"
 #include "txn/snapshot.h"
@@ -113,4 +115,27 @@ int configuration_save(Work *w, const char *folder, const EtcdSnapshot *snapshot
         r = write_archive(path, &manifest, copies, reterr);
         (void) (remove_tree(copies) < 0);
         return r;
+}
+
+/* The generator names each server etcd-N, by the number that the packager takes. */
+unsigned configuration_node_number(const Backup *b, const char *address) {
+        _cleanup_(package_archive_freep) PackageArchive *package = NULL;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_(package_tls_done) PackageTls tls = {};
+        const PackageEntry *entry;
+        const PackageNode *node;
+        const char *dash;
+
+        if (!b->package || package_archive_read(b->package, b->package_size, &package, NULL) < 0 ||
+            package_tls_read(package, &tls, NULL) < 0)
+                return 0;
+        node = package_tls_find(&tls, address);
+        if (!node)
+                return 0;
+
+        entry = package->entries + node->config;
+        if (config_yaml_parse(entry->data, entry->size, &config, NULL) < 0 || !config->name)
+                return 0;
+        dash = strrchr(config->name, '-');
+        return dash ? (unsigned) strtoul(dash + 1, NULL, 10) : 0;
 }

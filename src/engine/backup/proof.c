@@ -9,13 +9,14 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/json-file.h"
 #include "basic/untrusted-path.h"
 #include "disk/backup/backup-store.h"
+#include "protocol/proof.h"
 #include "systemd/unit-properties.h"
 #include "systemd/unit-run.h"
 
 #define FOLDERS_MAX 256U
+#define LOGINS_MAX (2 * FOLDERS_MAX)
 #define SECRET_SIZE_MAX 4096U
 #define ROOT_FOLDER "root"
 #define UNIT_GRACE (30 * USEC_PER_SEC)
@@ -35,7 +36,7 @@ static void mark_backup(const Work *w, const char *name, int result) {
                 (void) (backup_store_mark(DHETCD_JOBS_DIR, name, result >= 0) < 0);
 }
 
-int proof_open_backup(Work *w, const char *name, char **reterr) {
+int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) {
         _cleanup_free_ char *path =
                 *name == '/' ? strdup(name) : format("%s/%s/" BACKUP_SNAPSHOT, DHETCD_JOBS_DIR, name);
         int r;
@@ -48,8 +49,7 @@ int proof_open_backup(Work *w, const char *name, char **reterr) {
                             "dhetcd backup --list",
                             name);
 
-        w->backup = backup_free(w->backup);
-        r = backup_open(path, &w->backup, reterr);
+        r = backup_open(path, ret, reterr);
         if (r < 0)
                 mark_backup(w, name, r);
         return r;
@@ -70,6 +70,15 @@ static json_t *read_line(const char *folder, const char *name) {
         return line;
 }
 
+static json_t *read_login(const char *folder) {
+        _cleanup_json_ json_t *user = read_line(folder, "user"), *password = read_line(folder, "password");
+
+        if (!user || !password)
+                return NULL;
+        return record_write(client_login_type(),
+                            &(ClientLogin){ json_string_value(user), json_string_value(password) });
+}
+
 json_t *client_logins_read(void) {
         _cleanup_(closedirp) DIR *d = opendir(DH_CLIENT_DIR);
         json_t *logins = json_object();
@@ -78,46 +87,37 @@ json_t *client_logins_read(void) {
         /* A folder without both files, or whose name or content is no text, is left out. */
         while (d && json_object_size(logins) < FOLDERS_MAX && (e = readdir(d)))
                 if (e->d_name[0] != '.')
-                        (void) json_object_set_new(logins, e->d_name,
-                                                   json_pack("{so so}", "user", read_line(e->d_name, "user"),
-                                                             "password", read_line(e->d_name, "password")));
+                        (void) json_object_set_new(logins, e->d_name, read_login(e->d_name));
         return logins;
 }
 
-static bool is_same_login(const json_t *a, const json_t *b) {
-        return streq(json_get_string(a, "user"), json_get_string(b, "user")) &&
-               streq(json_get_string(a, "password"), json_get_string(b, "password"));
-}
-
-/* Returns the place of a login in the list, or the list's size. */
-static size_t find_login(const json_t *list, const json_t *login) {
-        size_t i = 0;
-
-        while (i < json_array_size(list) && !is_same_login(json_array_get(list, i), login))
-                i++;
-        return i;
+/* Returns the place of a login in the request, or the number of its logins. */
+static size_t find_login(const ProofRequest *request, ClientLogin login) {
+        FOREACH_ITEM (listed, request, logins)
+                if (streq(listed->user, login.user) && streq(listed->password, login.password))
+                        return (size_t) (listed - request->logins);
+        return request->n_logins;
 }
 
 /* Each distinct user and password is tried once. */
-static int list_logins(json_t *list, json_t *folders) {
+static void list_logins(ProofRequest *request, const json_t *folders) {
         const char *folder;
-        json_t *login;
+        json_t *value;
 
-        json_object_foreach (folders, folder, login) {
-                size_t i = find_login(list, login);
+        json_object_foreach ((json_t *) folders, folder, value) {
+                ClientLogin login = client_login_of(folders, folder);
+                size_t i = find_login(request, login);
 
-                if (!json_get_string(login, "user") || !json_get_string(login, "password") || i >= 2 * FOLDERS_MAX)
+                if (!login.user || i >= LOGINS_MAX)
                         continue;
-                if (i == json_array_size(list) && json_array_append_new(list, json_copy(login)) < 0)
-                        return -ENOMEM;
-                if (streq(folder, ROOT_FOLDER) &&
-                    json_object_set_new(json_array_get(list, i), "reads", json_true()) < 0)
-                        return -ENOMEM;
+                if (i == request->n_logins)
+                        request->logins[request->n_logins++] = login;
+                if (streq(folder, ROOT_FOLDER))
+                        request->logins[i].reads = true;
         }
-        return 0;
 }
 
-static int sort_logins(Backup *b, json_t *present, const json_t *list, const json_t *works) {
+static int sort_logins(Backup *b, json_t *present, const ProofRequest *request, const json_t *works) {
         const char *folder;
         json_t *login;
 
@@ -126,15 +126,15 @@ static int sort_logins(Backup *b, json_t *present, const json_t *list, const jso
                 return -ENOMEM;
 
         json_object_foreach ((json_t *) b->manifest.clients, folder, login)
-                if (json_is_true(json_array_get(works, find_login(list, login))) &&
+                if (json_is_true(
+                            json_array_get(works, find_login(request, client_login_of(b->manifest.clients, folder)))) &&
                     json_object_set(b->passwords, folder, login) < 0)
                         return -ENOMEM;
 
         json_object_foreach (present, folder, login) {
-                if (json_is_true(json_array_get(works, find_login(list, login))))
+                if (json_is_true(json_array_get(works, find_login(request, client_login_of(present, folder)))))
                         continue;
-                if (streq(json_get_string(json_object_get(b->passwords, folder), "user"),
-                          json_get_string(login, "user")))
+                if (streq(client_login_of(b->passwords, folder).user, client_login_of(present, folder).user))
                         b->changes_passwords = true;
                 else if (strv_append(&b->locked_out, folder) < 0)
                         return -ENOMEM;
@@ -152,7 +152,8 @@ static const char *find_etcd(const HostFacts *own) {
 }
 
 /* The unit ends with the worker's, so a job that is canceled does not wait for it. */
-static int proof_message(Work *w, sd_bus *bus, const char *unit, const char *scratch, sd_bus_message **ret) {
+static int proof_message(Work *w, const Backup *b, sd_bus *bus, const char *unit, const char *scratch,
+                         sd_bus_message **ret) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *own_unit = NULL;
         UnitProperties p;
@@ -165,7 +166,7 @@ static int proof_message(Work *w, sd_bus *bus, const char *unit, const char *scr
         unit_property(&p, "Type", "s", "oneshot");
         unit_property(&p, "AddRef", "b", 1); /* keeps the exit status until the connection is closed */
         unit_property_command(&p, (const char *const[]){ program, "prove", w->dir, NULL }, NULL);
-        unit_property(&p, "StandardInputFile", "s", w->backup->path);
+        unit_property(&p, "StandardInputFile", "s", b->path);
         unit_property(&p, "StandardOutput", "s", "journal");
         unit_property(&p, "TimeoutStartUSec", "t", w->config->sync_timeout_usec);
         if (sd_pid_get_unit(0, &own_unit) >= 0)
@@ -174,7 +175,7 @@ static int proof_message(Work *w, sd_bus *bus, const char *unit, const char *scr
         return unit_properties_close(&p, ret);
 }
 
-static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
+static int run_proof_unit(Work *w, const Backup *b, const char *scratch, char **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
@@ -193,29 +194,25 @@ static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = proof_message(w, bus, unit, scratch, &m);
+        r = proof_message(w, b, bus, unit, scratch, &m);
         if (r < 0)
                 return r;
         return unit_run(bus, m, unit, w->config->sync_timeout_usec + UNIT_GRACE, NULL, reterr);
 }
 
-static int ask_for_proof(Work *w, const HostFacts *own, json_t *logins, json_t **ret, char **reterr) {
+static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, char **reterr) {
         _cleanup_free_ char *request_path = format("%s/" PROOF_REQUEST, w->dir),
                             *result_path = format("%s/" PROOF_RESULT, w->dir), *why = NULL;
-        const char *scratch = w->config->backup_directory ?: DHETCD_STATE_DIR;
-        _cleanup_json_ json_t *request = NULL;
         int r, ran;
 
-        request = json_pack("{ss ss* ss ss sO}", "name", w->backup->path, "sha256", w->backup->manifest.sha256, "etcd",
-                            find_etcd(own), "scratch", scratch, "logins", logins);
         if (!result_path)
                 return -ENOMEM;
-        r = json_file_write(request_path, request, reterr);
+        r = proof_request_save(request_path, request, reterr);
         if (r < 0)
                 return r;
 
-        ran = run_proof_unit(w, scratch, &why);
-        r = json_file_read(result_path, ret, NULL);
+        ran = run_proof_unit(w, b, request->scratch, &why);
+        r = proof_result_load(result_path, ret, NULL);
         (void) unlink(request_path);
         (void) unlink(result_path);
 
@@ -224,32 +221,40 @@ static int ask_for_proof(Work *w, const HostFacts *own, json_t *logins, json_t *
         if (r < 0)
                 return fail(reterr, -EIO, "the backup could not be verified: %s", error_text(why, ran < 0 ? ran : r));
 
-        r = (int) json_get_integer(*ret, "error", 0);
+        r = ret->error;
         if (r == -EREMOTEIO)
-                return fail(reterr, r, "%s is damaged, or from another version of etcd: %s", w->backup->path,
-                            json_get_string(*ret, "why") ?: "?");
+                return fail(reterr, r, "%s is damaged, or from another version of etcd: %s", b->path, ret->why ?: "?");
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(json_get_string(*ret, "why"), r));
+                return fail(reterr, r, "%s", error_text(ret->why, r));
         return 0;
 }
 
-int proof_run(Work *w, const char *name, const HostFacts *own, char **reterr) {
-        _cleanup_json_ json_t *present = client_logins_read(), *logins = json_array(), *result = NULL;
-        Backup *b = w->backup;
+int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char **reterr) {
+        _cleanup_json_ json_t *present = client_logins_read();
+        _cleanup_(proof_result_done) ProofResult result = {};
+        ClientLogin logins[LOGINS_MAX];
+        ProofRequest request = {
+                .name = b->path,
+                .sha256 = b->manifest.sha256,
+                .etcd = find_etcd(own),
+                .scratch = w->config->backup_directory ?: DHETCD_STATE_DIR,
+                .logins = logins,
+        };
         int r;
 
-        if (!present || !logins || list_logins(logins, (json_t *) b->manifest.clients) < 0 ||
-            list_logins(logins, present) < 0)
+        if (!present)
                 return -ENOMEM;
+        list_logins(&request, b->manifest.clients);
+        list_logins(&request, present);
 
         work_progress(w, "restoring %s into a throwaway etcd", b->path);
-        r = ask_for_proof(w, own, logins, &result, reterr);
+        r = ask_for_proof(w, b, &request, &result, reterr);
         if (r < 0) {
                 mark_backup(w, name, r);
                 return r;
         }
 
-        if (!json_object_get(result, "revision"))
+        if (result.revision == 0)
                 return fail(reterr, -EACCES,
                             "the data of %s does not accept the root client's password, and the backup contains none "
                             "that it accepts. Use an archive from \"dhetcd backup --export\", which contains the "
@@ -257,12 +262,12 @@ int proof_run(Work *w, const char *name, const HostFacts *own, char **reterr) {
                             b->path, DH_CLIENT_DIR);
         mark_backup(w, name, 0);
 
-        b->revision = json_get_integer(result, "revision", 0);
-        (void) snprintf(b->sha256, sizeof(b->sha256), "%s", json_get_string(result, "sha256") ?: "");
-        if (json_get_string(result, "alarms"))
+        b->revision = result.revision;
+        (void) snprintf(b->sha256, sizeof(b->sha256), "%s", result.sha256 ?: "");
+        if (result.alarms)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The backup has an alarm (%s) that makes etcd refuse writes. After a restore, run: %s alarm "
                            "disarm",
-                           json_get_string(result, "alarms"), DH_ETCDCTL);
-        return sort_logins(b, present, logins, json_object_get(result, "logins"));
+                           result.alarms, DH_ETCDCTL);
+        return sort_logins(b, present, &request, result.logins);
 }

@@ -7,9 +7,6 @@
 #include "basic/error.h"
 #include "voter-history.h"
 
-/* etcd gives a request up after five seconds and two election timeouts. The sixth second is a margin. */
-#define LATE_REQUEST (6 * USEC_PER_SEC)
-
 /* ---- who is there ---- */
 
 int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) {

@@ -6,8 +6,7 @@
 
 #include "basic/error.h"
 #include "cluster.h"
-
-#define KNOWN_KEY "known-key"
+#include "engine/notes.h"
 
 int data_remember(Work *w, char **reterr) {
         _cleanup_free_ char *key = NULL;
@@ -22,19 +21,17 @@ int data_remember(Work *w, char **reterr) {
                 r = etcd_find_key(w->etcd, leader->client_url, ETCD_TIMEOUT, &key, &revision, reterr);
         if (r < 0 || !key)
                 return r;
-        return txn_remember(w->transaction, KNOWN_KEY,
-                            json_pack("{ss sI}", "key", key, "revision", (json_int_t) revision), reterr);
+        const KnownKey known = { key, revision };
+        return NOTE(w, engine_notes, known_key, &known, reterr);
 }
 
 int data_check(Work *w, char **reterr) {
-        const json_t *known = txn_recall(w->transaction, KNOWN_KEY);
-        const char *key = json_get_string(known, "key");
-        int64_t revision = json_get_integer(known, "revision", 0);
+        const KnownKey *known = NOTES(w, engine_notes).known_key;
 
-        if (!key)
+        if (!known || !known->key)
                 return 0;
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
-                int r = etcd_has_key(w->etcd, h->client_url, key, revision, ETCD_TIMEOUT, reterr);
+                int r = etcd_has_key(w->etcd, h->client_url, known->key, known->revision, ETCD_TIMEOUT, reterr);
 
                 if (r < 0)
                         return r;
@@ -43,7 +40,7 @@ int data_check(Work *w, char **reterr) {
                                     "%s does not have the data that the cluster had at revision %" PRId64
                                     " before this job. Stop all writes by clients. The data is in the backup that "
                                     "\"dhetcd show %s\" names, and in the members' former data directories",
-                                    h->address, revision, w->job);
+                                    h->address, known->revision, w->job);
         }
         return 0;
 }

@@ -8,8 +8,8 @@
 
 #include "basic/error.h"
 #include "cluster.h"
+#include "engine/notes.h"
 
-#define LEADER_TIMEOUT (15 * USEC_PER_SEC) /* an election takes some seconds on a busy machine */
 /* An earlier etcd would start the election while it still replays old changes of its member list. */
 #define EARLY_ELECTION_SINCE "3.5"
 
@@ -63,30 +63,31 @@ static int count_voters(Work *w, void *userdata, char **reterr) {
 
 /* Adds a restart to the note "restarts" of the job's log, where the report finds it after the journal is rotated. */
 static int note_restart(Work *w, const char *step, const Host *h, size_t voters, bool outage, char **reterr) {
-        _cleanup_json_ json_t *restarts = json_deep_copy(txn_recall(w->transaction, "restarts")) ?: json_array();
-        json_t *restart =
-                json_pack("{ss ss sI sn sI sb}", "host", h->address, "step", step, "from_usec", (json_int_t) now_real(),
-                          "until_usec", "voters", (json_int_t) voters, "outage", (int) outage);
+        const RestartNote restart = {
+                .host = h->address,
+                .step = step,
+                .from_usec = now_real(),
+                .voters = (unsigned) voters,
+                .outage = outage,
+        };
 
-        if (json_array_append_new(restarts, restart) < 0)
-                return -ENOMEM;
-        return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
+        return NOTE_APPEND(w, job_notes, restarts, &restart, reterr);
 }
 
 /* Completes the open entries of one host, or with NULL those of all. */
 static int note_rejoined(Work *w, const Host *h, char **reterr) {
-        _cleanup_json_ json_t *restarts = json_deep_copy(txn_recall(w->transaction, "restarts"));
-        json_t *restart;
-        size_t i;
+        const JobNotes notes = NOTES(w, job_notes);
+        _cleanup_free_ RestartNote *restarts = calloc(notes.n_restarts + 1, sizeof(RestartNote));
 
-        json_array_foreach (restarts, i, restart) {
-                if (!json_is_null(json_object_get(restart, "until_usec")) ||
-                    (h && !streq(json_get_string(restart, "host"), h->address)))
-                        continue;
-                if (json_object_set_new(restart, "until_usec", json_integer((json_int_t) now_real())) < 0)
-                        return -ENOMEM;
+        if (!restarts)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < notes.n_restarts; i++) {
+                restarts[i] = notes.restarts[i];
+                if (restarts[i].until_usec == 0 && (!h || streq(restarts[i].host, h->address)))
+                        restarts[i].until_usec = now_real();
         }
-        return txn_remember(w->transaction, "restarts", TAKE_PTR(restarts), reterr);
+        return NOTE_LIST(w, job_notes, restarts, restarts, notes.n_restarts, reterr);
 }
 
 /* Returns whether EarlyElection= is on, and this is the only member and can be told to elect itself. Where that cannot be found out, the restart is merely slower. */

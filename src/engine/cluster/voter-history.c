@@ -3,11 +3,12 @@
 #include "voter-history.h"
 
 #include "basic/names.h"
+#include "engine/notes.h"
 
 void voter_history_note(Work *w, const EtcdMembers *members) {
-        _cleanup_json_ json_t *history = NULL;
-        const json_t *noted, *last;
-        json_int_t voters = 0, dead = 0;
+        VoterCount count = { .usec = now_real() };
+        const VoterCount *last;
+        JobNotes notes;
 
         /* A probe has no log, and a worker that runs no step sees the cluster as later jobs have left it. */
         if (!w->transaction || (!w->step && w->revert != REVERT_GOES))
@@ -16,18 +17,14 @@ void voter_history_note(Work *w, const EtcdMembers *members) {
         for (const EtcdMember *m = members->items; m < members->items + members->n; m++) {
                 const Host *h = work_find_member(w, m->id);
 
-                voters += !m->learner;
-                dead += !m->learner && h && host_is_lost(h);
+                count.voters += !m->learner;
+                count.dead += !m->learner && h && host_is_lost(h);
         }
 
-        noted = txn_recall(w->transaction, JOB_VOTER_HISTORY_NOTE);
-        last = json_array_get(noted, json_array_size(noted) - 1);
-        if (json_get_integer(last, "voters", -1) == voters && json_get_integer(last, "dead", -1) == dead)
+        notes = NOTES(w, job_notes);
+        last = notes.n_voter_history > 0 ? notes.voter_history + notes.n_voter_history - 1 : NULL;
+        if (last && last->voters == count.voters && last->dead == count.dead)
                 return;
 
-        history = noted ? json_deep_copy(noted) : json_array();
-        if (json_array_append_new(history, json_pack("{sI sI sI}", "usec", (json_int_t) now_real(), "voters", voters,
-                                                     "dead", dead)) < 0)
-                return;
-        (void) (txn_remember(w->transaction, JOB_VOTER_HISTORY_NOTE, TAKE_PTR(history), NULL) < 0);
+        (void) (NOTE_APPEND(w, job_notes, voter_history, &count, NULL) < 0);
 }

@@ -3,14 +3,13 @@
 #include "converge.h"
 
 #include "basic/error.h"
-#include "disk/backup/backup-store.h"
+#include "disk/origin.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/member-stop.h"
 #include "engine/steps/finish.h"
 #include "engine/steps/nodes.h"
-#include "kinds/plans.h"
-#include "kinds/remove/remove.h"
-#include "kinds/restore/restore.h"
+#include "engine/steps/steps.h"
 
 #define STEP_LEFT_OUT "left-out"
 
@@ -26,7 +25,7 @@ static int is_locked_by(Work *w, Host *h, const char *job, char **reterr) {
 }
 
 int host_converge_forward(Work *w, Host *h, char **reterr) {
-        const Plan *plan = plan_of(w->request->kind);
+        const Plan *plan = w->plan;
         int r;
 
         r = is_locked_by(w, h, w->job, reterr);
@@ -35,8 +34,8 @@ int host_converge_forward(Work *w, Host *h, char **reterr) {
 
         if (plan->finish_host)
                 r = plan->finish_host(w, h, reterr);
-        else
-                r = finish_host(w, h, /* check= */ false, reterr);
+        else if (work_step(w, &step_finish, 0))
+                r = finish_host(w, h, /* trial= */ NULL, reterr);
         if (r < 0)
                 return r;
 
@@ -71,9 +70,9 @@ static bool is_in_member_list(const EtcdMembers *members, const char *peer_urls)
 
 /* A host that was rescued or restored later than this job was asked for has the current cluster. */
 static bool has_later_origin(const HostFacts *facts) {
-        _cleanup_json_ json_t *own = origin_read();
+        _cleanup_(data_origin_done) DataOrigin own = {};
 
-        return own && facts->origin.usec > json_get_integer(own, "usec", 0);
+        return data_origin_find(&own) && facts->origin.usec > own.usec;
 }
 
 /* Returns 1 if the host is as the member left it; 0 if it serves another cluster by now, or was added again. */
@@ -109,13 +108,15 @@ static int redirect_clients(Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
 
-        return restore_act(w, h, STEP_LEFT_OUT, "unblock", reterr); /* a restore may have locked it */
+        /* An earlier job may have blocked its start. */
+        return host_restore(h->client, w->job, STEP_LEFT_OUT, &(RestoreRequest){ .action = "unblock" },
+                            w->config->step_timeout_usec, reterr);
 }
 
 static int stop_removed(Work *w, Host *h, char **reterr) {
         int r;
 
-        r = remove_stop_host(w, h, reterr);
+        r = member_retire(w, h, reterr);
         if (r < 0 || !w->request->kind->leaves_out)
                 return r;
         return redirect_clients(w, h, reterr);
@@ -130,7 +131,7 @@ static int converge_left(Work *w, Host *h, Converged *ret, char **reterr) {
         removed = is_removed(w, h, reterr);
         if (removed < 0)
                 return removed;
-        locked = is_locked_by(w, h, w->request->rescue.job, reterr);
+        locked = is_locked_by(w, h, w->request->ends_job, reterr);
         if (locked == 0)
                 locked = is_locked_by(w, h, w->job, reterr);
         if (locked < 0)
@@ -141,7 +142,7 @@ static int converge_left(Work *w, Host *h, Converged *ret, char **reterr) {
         r = work_portable_plan(w, &plan, reterr);
         if (r < 0)
                 return r;
-        r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = true, .instead_of = w->request->rescue.job },
+        r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = true, .instead_of = w->request->ends_job },
                          reterr);
         if (r < 0)
                 return r;

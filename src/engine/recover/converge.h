@@ -4,9 +4,8 @@
 /* The one way to bring a host that has missed a part of a job to that job's end: a host that was lost and has returned,
  * a member that was left out, or the job's own host after a takeover. */
 
+#include "decide.h"
 #include "engine/work.h"
-
-typedef enum JobEnd { END_FORWARD, END_BACK } JobEnd;
 
 typedef enum Converged {
         CONVERGED_NOTHING, /* nothing of the job is there: the host was installed anew, or is a member again */

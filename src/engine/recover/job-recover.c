@@ -10,13 +10,8 @@
  *      another host's, which is off                   every host is fenced, then this worker goes on (takeover.c)
  *
  * 3. Has the point of no return happened? Then the job goes forward, and else back. The step that is that point
- *    answers, by its function `happened`:
- *      add, grow, replace, remove, repair   etcd's member list, after late requests have passed their deadline
- *      rescue                               whether etcd may have been ready, and the others still have no quorum
- *      restore                              the job's log; after a takeover, the decision in any host's plan
- *      defrag, renew                        the job's log; after a takeover back, unless a host's plan has the decision
- *                                           to restart members whose certificates have expired
- *      a plan without such a step           always back
+ *    answers, by its function `happened`: by etcd's member list, the job's log, or the decision in any host's plan.
+ *    A plan without such a step always goes back.
  *
  * Hosts that miss the end are brought to it by host_converge(). */
 
@@ -25,29 +20,14 @@
 #include <assert.h>
 
 #include "basic/error.h"
+#include "decide.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/steps/steps.h"
-#include "kinds/plans.h"
 #include "lost-host.h"
 #include "revert.h"
 #include "takeover.h"
-
-typedef enum Course {
-        COURSE_NOTHING,      /* the job has ended, or is stuck and nobody has asked for another try */
-        COURSE_REVERT_CHECK, /* the check whether it can be rolled back was interrupted: its hosts are released */
-        COURSE_TRANSACTION,  /* the engine goes on from the log */
-} Course;
-
-static Course choose_course(const TxnRecords *records, bool retry) {
-        TxnState state = txn_state_of(records);
-
-        if (txn_state_is_final(state) || (state == TXN_STUCK && !retry))
-                return COURSE_NOTHING;
-        if (txn_is_checking_revert(records))
-                return COURSE_REVERT_CHECK;
-        return COURSE_TRANSACTION;
-}
 
 /* The engine returns a state or an error. */
 static int take_state(int result, TxnState *ret) {
@@ -80,22 +60,13 @@ static int load_roster(Work *w, char **reterr) {
 }
 
 static int recall_hosts(Work *w, const char *without, char **reterr) {
-        if (others_were_asked(w) || txn_recall(w->transaction, JOB_TAKEOVER_NOTE))
+        if (others_were_asked(w) || NOTES(w, job_notes).takeover)
                 return lost_host_recall(w, without, reterr);
 
         if (locks_other_hosts(w))
                 FOREACH_HOST (h, w, HOSTS_ALL)
                         h->hold = HOLD_NONE;
         return 0;
-}
-
-static void recall_nodes(Work *w) {
-        FOREACH_HOST (h, w, HOSTS_NEW) {
-                host_set_promoted(h, work_was_begun(w, &step_promote, h->joins)); /* until the member list is read */
-                if (txn_is_open(w->transaction, step_that_adds(w, h->joins)) ||
-                    txn_is_open(w->transaction, work_step(w, &step_promote, h->joins)))
-                        cluster_note_late(w);
-        }
 }
 
 static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) {
@@ -107,11 +78,12 @@ static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) 
         r = recall_hosts(w, without, reterr);
         if (r < 0)
                 return r;
-        recall_nodes(w);
+        if (w->plan->recall)
+                w->plan->recall(w);
 
         /* A host that is being rolled back may have no root client any more, and needs none. */
         r = work_open_etcd(w, reterr);
-        if (txn_is_back(w->transaction) || !needs_etcd || plan_of(w->request->kind)->decides_without_etcd)
+        if (txn_is_back(w->transaction) || !needs_etcd || w->plan->decides_without_etcd)
                 return 0;
         return r;
 }
@@ -149,7 +121,7 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
         int r;
 
         assert(w->transaction);
-        w->installer_cancel_fd = -1; /* no installer is begun */
+        w->stop_fd = -1; /* no installer is begun */
 
         r = txn_log_read(w->dir, &records, NULL, reterr);
         if (r < 0)
@@ -230,8 +202,8 @@ int job_follow_hosts(Work *w, bool watch, char **reterr) {
         if (watch)
                 return lost_host_watch(w, reterr);
 
-        r = work_open_etcd(w, plan_of(w->request->kind)->decides_without_etcd ? NULL : reterr);
-        if (r < 0 && !plan_of(w->request->kind)->decides_without_etcd)
+        r = work_open_etcd(w, w->plan->decides_without_etcd ? NULL : reterr);
+        if (r < 0 && !w->plan->decides_without_etcd)
                 return r;
         return lost_host_follow(w, reterr);
 }

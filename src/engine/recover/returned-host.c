@@ -14,11 +14,6 @@
 #include "engine/hosts.h"
 #include "lost-host.h"
 
-#define WATCH_INTERVAL (2 * USEC_PER_SEC)
-#define WATCH_RETRY (10 * USEC_PER_SEC)      /* after a host that is up could not be brought to the end */
-#define WATCH_BLIND (300 * USEC_PER_SEC)     /* ssh may reach a host in a way that a plain connection does not */
-#define WATCH_TIMEOUT (86400 * USEC_PER_SEC) /* dhetcd-recover.timer starts the next worker */
-
 /* dhetcdd adds the text to the job's, and sends the notification. */
 static void send_news(const Work *w, const char *text) {
         _cleanup_free_ char *path = format("%s/" JOB_NEWS_FILE, w->dir);
@@ -86,7 +81,7 @@ static int follow_listed(Work *w, bool (*wanted)(Work *w, const Host *h), bool *
         if (r < 0)
                 return r;
         state = txn_state_of(records);
-        end = state == TXN_ROLLED_BACK || !txn_was_committed(records) ? END_BACK : END_FORWARD;
+        end = choose_end(records);
 
         r = lost_host_read_list(w, &list, reterr);
         if (r < 0)

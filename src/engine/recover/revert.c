@@ -9,6 +9,7 @@
 #include "basic/failpoint.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/steps/lock.h"
 #include "engine/steps/steps.h"
 #include "undo-job.h"
 

@@ -9,8 +9,8 @@
 #include "basic/error.h"
 #include "converge.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/steps/steps.h"
-#include "kinds/install/install.h"
 #include "takeover.h"
 #include "undo-job.h"
 
@@ -81,28 +81,10 @@ int takeover_was_lost(Work *w) {
         return ask_others(w, &t, NULL) >= 0 && t.by;
 }
 
-static bool is_of_later_job(Work *w, const Host *h) {
-        _cleanup_(recall_answer_done) RecallAnswer records = {};
-        const char *job;
+int takeover_end_succeeded(Work *w, const char *text, char **reterr) {
+        _cleanup_free_ char *missing = w->plan->missing_after_takeover ? w->plan->missing_after_takeover(w) : NULL;
 
-        if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
-                return false;
-        job = records.lock.job;
-        return job && !streq(job, w->job);
-}
-
-/* etcd knows nothing of job ownership: this host's last request may have arrived after the other host's check. */
-static int remove_late_nodes(Work *w, char **reterr) {
-        FOREACH_HOST (h, w, HOSTS_NEW) {
-                int r;
-
-                if (!txn_was_begun(w->transaction, step_that_adds(w, h->joins)) || is_of_later_job(w, h))
-                        continue;
-                r = undo_remove_node(w, h, /* insist= */ false, reterr);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        return txn_end(w->transaction, missing ? TXN_FAILED : TXN_SUCCEEDED, missing ?: text, reterr);
 }
 
 /* Brings this host to the side of the others, and ends the job. */
@@ -117,7 +99,7 @@ static int end_here(Work *w, const Takeover *t, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_NEW)
                 host_set_promoted(h, succeeded);
 
-        r = succeeded ? 0 : remove_late_nodes(w, reterr);
+        r = succeeded || !w->plan->undo_late ? 0 : w->plan->undo_late(w, reterr);
         if (r < 0)
                 return r;
         r = host_converge(w, work_this_host(w), succeeded ? END_FORWARD : END_BACK, &converged, reterr);
@@ -127,13 +109,13 @@ static int end_here(Work *w, const Takeover *t, char **reterr) {
         work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
                    "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", t->by,
                    w->job, t->outcome);
-        r = txn_remember(w->transaction, JOB_TAKEOVER_NOTE, json_pack("{ss ss}", "by", t->by, "outcome", t->outcome),
-                         reterr);
+        const TakeoverNote note = { .by = t->by, .outcome = t->outcome };
+        r = NOTE(w, job_notes, takeover, &note, reterr);
         if (r < 0)
                 return r;
 
         if (succeeded)
-                return install_end_elsewhere(w, text, reterr);
+                return takeover_end_succeeded(w, text, reterr);
         return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
 }
 

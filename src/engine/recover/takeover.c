@@ -11,8 +11,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "engine/hosts.h"
-#include "kinds/install/install.h"
-#include "kinds/plans.h"
+#include "engine/notes.h"
 #include "takeover-follow.h"
 #include "undo-job.h"
 
@@ -46,18 +45,12 @@ static Host *former_host(Work *w) {
         return NULL;
 }
 
-typedef struct Taken {
-        bool succeeded; /* a host was unlocked as succeeded: the job was ending, or a rollback was being checked */
-        bool reverted;  /* the job had succeeded, and was being rolled back */
-        bool back;      /* a host was released as rolled back: no new node was in the cluster any more */
-} Taken;
-
 /* From here on no host heeds the former one, should it come back. Who knows nothing of the job was never changed by
  * it. */
-static int take_locks(Work *w, Taken *ret, char **reterr) {
+static int take_locks(Work *w, Evidence *ret, char **reterr) {
         const char *own = work_this_host(w)->address;
         _cleanup_strv_ char **lost = NULL; /* that one, and who has tried this before */
-        bool any = false, released = false;
+        bool any = false;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_is_lost(h) && strv_append(&lost, h->address) < 0)
@@ -74,18 +67,12 @@ static int take_locks(Work *w, Taken *ret, char **reterr) {
                 if (host_is_lost(h))
                         work_progress(w, "%s has no record of this job, so nothing was changed there", h->address);
                 h->hold = answer.locked ? HOLD_LOCKED : HOLD_NONE;
-                ret->back = ret->back || streq(answer.outcome, "rolled-back");
-                ret->succeeded = ret->succeeded || streq(answer.outcome, "succeeded");
-                released = released || (h->hold == HOLD_NONE && streq(answer.outcome, "succeeded"));
-                w->roster.decided = w->roster.decided || answer.decided;
-                ret->reverted = ret->reverted || answer.revert;
+                evidence_add(ret, &answer);
+                w->roster.decided = ret->decided;
                 if (!any)
                         FAILPOINT("takeover", "fence", "first");
                 any = true;
         }
-        /* A rollback goes on only once it has locked every host: this one was refused, and had not notified all of
-         * them. */
-        ret->reverted = ret->reverted && !released;
         FAILPOINT("takeover", "fence", "done");
         return 0;
 }
@@ -98,20 +85,9 @@ static size_t count_lost_members(const Work *w) {
         return n;
 }
 
-/* A restore starts members once a majority has its decision, so a minority that lacks it proves nothing. */
-static int check_decision_is_known(const Work *w, const Taken *taken, size_t unread, char **reterr) {
-        if (!plan_of(w->request->kind)->decides_without_etcd || w->roster.decided || taken->back ||
-            unread <= work_members(w) / 2)
-                return 0;
-
-        return fail(reterr, -EHOSTUNREACH,
-                    "a majority of the members do not answer, and may be running on the restored data. Bring one of "
-                    "them back, or end this job with another restore");
-}
-
 /* The job had succeeded, perhaps without a member that is back by now. */
 static int release_after_success(Work *w, char **reterr) {
-        if (plan_of(w->request->kind)->finish_host)
+        if (w->plan->finish_host)
                 FOREACH_HOST (h, w, HOSTS_PRESENT) {
                         int r = host_converge_forward(w, h, reterr);
 
@@ -126,38 +102,57 @@ static int take_over_once(Work *w, char **reterr) {
         _cleanup_free_ char *why = format("its host %s is unreachable, and %s took it over", w->taken_over_from,
                                           work_this_host(w)->address);
         Host *former = former_host(w);
-        int r = why ? 0 : -ENOMEM;
-        Taken taken = {};
+        Evidence evidence = { .decided = w->roster.decided };
+        Verdict verdict;
         size_t unread;
+        int r;
+
+        if (!why)
+                return -ENOMEM;
 
         FAILPOINT("takeover", "fence", "before-intent");
-        /* Once it is fenced it may come back: it waits for the outcome. */
-        if (r >= 0 && !txn_recall(w->transaction, "fencing")) {
+        /* Once the former host is fenced it may come back: it waits for the outcome. */
+        if (!NOTES(w, engine_notes).fencing) {
                 r = check_unreachable(w, former, reterr);
-                if (r >= 0)
-                        r = txn_remember(w->transaction, "fencing", json_true(), reterr);
+                if (r < 0)
+                        return r;
+
+                r = NOTE(w, engine_notes, fencing, true, reterr);
+                if (r < 0)
+                        return r;
         }
-        if (r < 0)
-                return r;
         FAILPOINT("takeover", "fence", "after-intent");
+
         former->reach = REACH_LOST;
         unread = count_lost_members(w);
-        r = take_locks(w, &taken, reterr);
-        if (r >= 0 && taken.succeeded && !taken.reverted) {
+        r = take_locks(w, &evidence, reterr);
+        if (r < 0)
+                return r;
+
+        verdict = choose_verdict(&evidence, w->plan->decides_without_etcd, unread, work_members(w));
+        if (verdict == VERDICT_UNKNOWN)
+                return fail(reterr, -EHOSTUNREACH,
+                            "a majority of the members do not answer, and may be running on the restored data. Bring "
+                            "one of them back, or end this job with another restore");
+        if (verdict == VERDICT_SUCCEEDED) {
                 r = release_after_success(w, reterr);
-                return r < 0 ? r : 1;
+                if (r < 0)
+                        return r;
+
+                return 1;
         }
-        if (r >= 0)
-                r = check_decision_is_known(w, &taken, unread, reterr);
-        w->revert = taken.reverted ? REVERT_GOES : REVERT_NONE;
-        if (r >= 0)
-                r = distribute_plan(w, reterr); /* for the next one, should this host be lost too */
-        if (r >= 0)
-                r = txn_adopt(w->transaction, taken.reverted, taken.back, why, reterr);
+
+        w->revert = verdict == VERDICT_REVERT ? REVERT_GOES : REVERT_NONE;
+        r = distribute_plan(w, reterr); /* for the next one, should this host be lost too */
+        if (r < 0)
+                return r;
+
+        r = txn_adopt(w->transaction, verdict == VERDICT_REVERT, evidence.back, why, reterr);
+        if (r < 0)
+                return r;
+
         cluster_note_late(w);
-        if (r >= 0)
-                r = txn_remember(w->transaction, "fenced", json_true(), reterr);
-        return r;
+        return NOTE(w, engine_notes, fenced, true, reterr);
 }
 
 /* The daemon adds the command that goes on from here. */
@@ -179,7 +174,7 @@ static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
                 int r = take_over_once(w, &why);
 
                 if (r > 0)
-                        return install_end_elsewhere(w, NULL, reterr);
+                        return takeover_end_succeeded(w, NULL, reterr);
                 if (r == 0)
                         return 0;
                 if (r == -EPERM)
@@ -194,16 +189,16 @@ static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
 }
 
 int takeover_not_possible(Work *w, int error, const char *why, char **reterr) {
-        const json_t *note = txn_recall(w->transaction, JOB_TAKEOVER_NOTE);
+        const TakeoverNote *note = NOTES(w, job_notes).takeover;
 
-        if (json_get_string(note, "from") && !txn_recall(w->transaction, "fencing"))
+        if (note && note->from && !NOTES(w, engine_notes).fencing)
                 return txn_end(w->transaction, TXN_REFUSED, why, reterr);
         return fail(reterr, error, "%s", why);
 }
 
 int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) {
-        const json_t *note = txn_recall(w->transaction, JOB_TAKEOVER_NOTE);
-        const char *from = json_get_string(note, "from");
+        const TakeoverNote *note = NOTES(w, job_notes).takeover;
+        const char *from = note ? note->from : NULL;
 
         if (!from)
                 return takeover_follow(w, limits, reterr);
@@ -213,7 +208,7 @@ int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) {
                 return -ENOMEM;
         if (!former_host(w))
                 return fail(reterr, -EBADMSG, "%s is not a host of job %s", from, w->job);
-        return txn_recall(w->transaction, "fenced") ? 0 : take_over(w, limits, reterr);
+        return NOTES(w, engine_notes).fenced ? 0 : take_over(w, limits, reterr);
 }
 
 #if DHETCD_FAILPOINTS

@@ -12,6 +12,7 @@
 #include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
+#include "engine/notes.h"
 #include "steps.h"
 
 #define BYTES_PER_SEC (50U << 20) /* for the forecast */
@@ -171,11 +172,14 @@ static int backup_apply(void *world, char **reterr) {
         work_progress_of(w, s.source, &(Progress){},
                          "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
                          s.snapshot.bytes >> 10, s.source->address, s.path, s.before.revision, s.snapshot.sha256);
-        r = txn_remember(w->transaction, "backup",
-                         json_pack("{ss sI sI ss sI}", "path", s.path, "bytes", (json_int_t) s.snapshot.bytes,
-                                   "revision", (json_int_t) s.before.revision, "sha256", s.snapshot.sha256, "usec",
-                                   (json_int_t) now_real()),
-                         reterr);
+        const BackupNote backup = {
+                .path = s.path,
+                .bytes = s.snapshot.bytes,
+                .revision = s.before.revision,
+                .sha256 = s.snapshot.sha256,
+                .usec = now_real(),
+        };
+        r = NOTE(w, job_notes, backup, &backup, reterr);
         if (r < 0)
                 return r;
         return save_configuration(w, &s);

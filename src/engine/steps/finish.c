@@ -7,7 +7,6 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "finish.h"
-#include "kinds/plans.h"
 #include "nodes.h"
 #include "steps.h"
 
@@ -86,21 +85,18 @@ int finish_request(Work *w, const Host *h, json_t **ret) {
         return *ret ? 0 : -ENOMEM;
 }
 
-int finish_host(Work *w, Host *h, bool check, char **reterr) {
+int finish_host(Work *w, Host *h, const char *trial, char **reterr) {
         _cleanup_(finish_done) Finish f = {};
         int r;
 
-        if (w->request->kind == &kind_repair) /* it has no new members to announce */
-                return 0;
-        r = make_request(w, h, check, &f);
+        r = make_request(w, h, /* check= */ trial, &f);
         if (r < 0)
                 return r;
-        return host_configure(h->client, w->job, check ? step_unpack.name : step_finish.name, &f.request, CALL_TIMEOUT,
-                              reterr);
+        return host_configure(h->client, w->job, trial ?: step_finish.name, &f.request, CALL_TIMEOUT, reterr);
 }
 
 static int apply_to_host(Work *w, Host *h, char **reterr) {
-        return finish_host(w, h, /* check= */ false, reterr);
+        return finish_host(w, h, /* trial= */ NULL, reterr);
 }
 
 /* A worker that recovers the job has no facts yet. */

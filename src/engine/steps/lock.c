@@ -1,32 +1,52 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A durable lock on every host, naming the job, so that two jobs never change one host, wherever they were requested.
- * Right after, the first snapshot of each host: what the undo restores. */
+/* A durable lock on every host names the job, so that two jobs never change one host, wherever they were requested. */
+
+#include "lock.h"
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "kinds/add/preflight.h"
-#include "steps.h"
+#include "engine/other-job.h"
+#include "engine/roster-file.h"
+#include "examine.h"
 
-#define PLANS_MAX 3U                    /* dhetcd's other jobs wait for us by then */
-#define RELOCK_WAIT (60 * USEC_PER_SEC) /* for one that is being released; who waits longer for us may be waited for */
+#define EXAMINATIONS_MAX 3U /* dhetcd's other jobs wait for this one by then */
+#define MEMBERS_CHANGED "the members have changed since they were checked"
 
-static int lock_host(Work *w, Host *h, json_t *plan, uint64_t deadline, char **reterr) {
+static int check_holder(Work *w, Host *h, char **reterr) {
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
+
+        if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
+                return 0;
+        return other_job_can_end(h->address, records.lock.job, records.lock.coordinator, reterr);
+}
+
+static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, char **reterr) {
+        const LockRequest request = {
+                .plan = plan,
+                .instead_of = w->plan->stale_lock ? w->plan->stale_lock(w, h) : w->request->ends_job,
+                .reopen = w->revert != REVERT_NONE,
+        };
+
+        h->hold = HOLD_LOCKED;
         for (;;) {
-                _cleanup_(recall_answer_done) RecallAnswer records = {};
                 _cleanup_free_ char *why = NULL;
                 int r;
 
-                h->hold = HOLD_LOCKED;
-                r = lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = w->revert != REVERT_NONE }, &why);
+                r = lock_for_job(w, h, request, &why);
                 if (r >= 0)
                         return 0;
-                if (r == -EBUSY && host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) >= 0 &&
-                    preflight_check_lock(h->address, records.lock.job, records.lock.coordinator, reterr) < 0)
-                        return -EBUSY;
-                if (r != -EBUSY || !w->request->wait || now_boot() >= deadline)
+                if (r != -EBUSY)
                         return fail(reterr, r, "%s", error_text(why, r));
+
+                r = check_holder(w, h, reterr);
+                if (r < 0)
+                        return r;
+
+                if (!w->request->wait || now_boot() >= deadline)
+                        return fail(reterr, -EBUSY, "%s", error_text(why, -EBUSY));
+
                 work_waits(w, deadline, why);
                 r = work_sleep(w, USEC_PER_SEC);
                 if (r < 0)
@@ -40,10 +60,16 @@ int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
         int r;
 
         r = work_set_coordinator(w, reterr);
-        if (r >= 0)
-                r = work_portable_plan(w, &plan, reterr);
         if (r < 0)
                 return r;
+
+        /* No other host could take over a job that locks this host alone. */
+        if (!(w->plan->examination->flags & EXAMINE_THIS_HOST)) {
+                r = work_portable_plan(w, &plan, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         /* All jobs lock the hosts in the order of the node numbers, so that two never wait for each other. */
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 r = lock_host(w, h, plan, deadline, reterr);
@@ -53,52 +79,71 @@ int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
         return 0;
 }
 
-/* ---- the plan may be out of date ---- */
+/* ---- the examination may be out of date ---- */
 
-static int ask_members(Work *w, void *userdata, char **reterr) {
-        EtcdMembers **ret = userdata;
+static bool is_same_member(const EtcdMember *a, const EtcdMember *b) {
+        if (!b || a->learner != b->learner || strv_length(a->peer_urls) != strv_length(b->peer_urls))
+                return false;
 
-        return cluster_members(w, ret, reterr);
+        STRV_FOREACH (url, a->peer_urls)
+                if (!strv_contains(b->peer_urls, *url))
+                        return false;
+        return true;
 }
 
-/* A job that locked the hosts before this one may have changed the cluster. Returns 1 if it is as planned, else 0 with
- * the reason. */
-static int is_as_planned(Work *w, char **ret_why, char **reterr) {
+/* Returns 1 if the member list is still the one that was examined, else 0. */
+static int is_as_examined(Work *w, void *userdata, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        int r = cluster_persist(w, ask_members, &members, reterr);
-
-        return r < 0 ? r : cluster_check_members(w, members, /* with_new= */ false, ret_why) >= 0;
-}
-
-static int plan_again_beside(Work *w, const Roster *old, char **reterr) {
+        const EtcdMembers *examined = w->roster.examined;
         int r;
 
-        r = preflight_probe(w, reterr);
+        if (!examined)
+                return 1;
+
+        r = cluster_members(w, &members, reterr);
         if (r < 0)
                 return r;
-        if (w->present) {
-                w->present = 0;
-                return fail(reterr, -EEXIST, "another job added the nodes in the meantime");
+
+        for (const EtcdMember *m = members->items; m < members->items + members->n; m++)
+                if (!is_same_member(m, etcd_members_find_id(examined, m->id)))
+                        return 0;
+        return members->n == examined->n;
+}
+
+static int make_new_roster(Work *w, const Roster *old, char **reterr) {
+        int r;
+
+        r = examine_run(w, reterr);
+        if (r < 0)
+                return r;
+
+        if (w->needless) {
+                const char *why = TAKE_PTR(w->needless);
+
+                return fail(reterr, -EEXIST, "another job has done the same in the meantime: %s", why);
         }
 
         for (size_t i = 0; i < old->n_hosts; i++) {
-                Host *new = work_find_host(w, old->hosts[i].address);
+                Host *h = work_find_host(w, old->hosts[i].address);
 
-                if (!new)
+                if (!h)
                         return fail(reterr, -EUCLEAN, "%s was removed from the cluster in the meantime",
                                     old->hosts[i].address);
-                new->hold = old->hosts[i].hold;
+                if (host_is_lost(h) && old->hosts[i].hold != HOLD_NONE && !work_replaces_in_place(w))
+                        return fail(reterr, -EHOSTUNREACH, "%s stopped answering after the job had locked it",
+                                    h->address);
+                h->hold = old->hosts[i].hold;
         }
         return work_save_plan(w, reterr);
 }
 
-/* Makes a new roster while the hosts of the old one are locked. If that fails the old one stays, for their release. */
-static int plan_again(Work *w, char **reterr) {
+/* The hosts of the old roster stay locked. If the examination fails that roster is kept, for their release. */
+static int examine_again(Work *w, char **reterr) {
         Roster old = w->roster;
         int r;
 
         w->roster = (Roster){};
-        r = plan_again_beside(w, &old, reterr);
+        r = make_new_roster(w, &old, reterr);
         if (r < 0) {
                 roster_done(&w->roster);
                 w->roster = old;
@@ -109,39 +154,32 @@ static int plan_again(Work *w, char **reterr) {
         return 0;
 }
 
-static int lock_what_is(Work *w, char **reterr) {
-        for (unsigned plans = 1;; plans++) {
-                _cleanup_free_ char *why = NULL;
-                int r = lock_hosts(w, plans == 1 ? w->request->wait_timeout : RELOCK_WAIT, reterr);
+int lock_apply(void *world, char **reterr) {
+        Work *w = world;
+        bool repeatable = w->plan->examination->flags & EXAMINE_REPEATABLE;
+        uint64_t timeout = repeatable ? w->request->wait_timeout : 0;
 
-                if (r >= 0)
-                        r = is_as_planned(w, &why, reterr);
-                if (r != 0)
-                        return r;
-                if (plans == PLANS_MAX)
-                        return fail(reterr, -EAGAIN, "the cluster changed while it was being examined: %s", why);
-                work_progress(w, "%s. The cluster is examined again", why);
-                r = plan_again(w, reterr);
+        for (unsigned examinations = 1;; examinations++) {
+                int r;
+
+                r = lock_hosts(w, timeout, reterr);
                 if (r < 0)
                         return r;
+
+                r = cluster_persist(w, is_as_examined, NULL, reterr);
+                if (r < 0)
+                        return r;
+                if (r > 0)
+                        return on_hosts(w, NULL, snapshot_host, reterr);
+
+                if (!repeatable || examinations == EXAMINATIONS_MAX)
+                        return fail(reterr, -EAGAIN, MEMBERS_CHANGED "; see: dhetcd cluster");
+
+                work_progress(w, MEMBERS_CHANGED ". The cluster is examined again");
+                r = examine_again(w, reterr);
+                if (r < 0)
+                        return r;
+
+                timeout = RELOCK_TIMEOUT;
         }
 }
-
-static int lock_apply(void *world, char **reterr) {
-        Work *w = world;
-        int r = lock_what_is(w, reterr);
-
-        if (r < 0)
-                return r;
-        return on_hosts(w, NULL, snapshot_host, reterr);
-}
-
-const Step step_lock = {
-        .name = "lock",
-        .title = "Locking every host for this job, and saving its configuration",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
-        .undoes = "every host is restored to its first snapshot, and unlocked",
-        .refuses = true,
-        .locks_all = true,
-        .apply = lock_apply,
-};

@@ -8,6 +8,7 @@
 #include "basic/json-file.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
 #include "steps.h"
@@ -17,16 +18,16 @@
 /* The addresses of the plan's hosts that are members now. */
 static int note_members(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        _cleanup_json_ json_t *list = json_array();
-        int r = list ? cluster_members(w, &members, reterr) : -ENOMEM;
+        _cleanup_strv_ char **list = NULL;
+        int r;
 
+        r = cluster_members(w, &members, reterr);
         if (r < 0)
                 return r;
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (etcd_members_find_peer(members, h->peer_url) &&
-                    json_array_append_new(list, json_string(h->address)) < 0)
+                if (etcd_members_find_peer(members, h->peer_url) && strv_append(&list, h->address) < 0)
                         return -ENOMEM;
-        return txn_remember(w->transaction, "members", json_incref(list), reterr);
+        return NOTE(w, job_notes, members, list, reterr);
 }
 
 static int ask_changes(Work *w, Host *h, char **reterr) {

@@ -4,18 +4,15 @@
 
 #include "verify.h"
 
+#include <assert.h>
+
 #include "basic/error.h"
-#include "engine/cluster/cluster.h"
 #include "engine/cluster/data-check.h"
-#include "engine/gather.h"
-#include "engine/judge.h"
+#include "engine/notes.h"
 #include "engine/recover/lost-host.h"
-#include "steps.h"
+#include "engine/retry.h"
 
-#define FAILED_CHECKS "failed-checks" /* a note in the log */
-#define ROUND_PAUSE (2 * USEC_PER_SEC)
-
-static int gather_outcome(Work *w, View *v, char **reterr) {
+static int gather_outcome(Work *w, SurveyFlags survey, View *v, char **reterr) {
         int r;
 
         view_set_job(v, w);
@@ -23,7 +20,11 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_gather_facts_and_metrics(w, v);
+        r = view_query_metrics(w, v);
+        if (r < 0)
+                return r;
+
+        r = view_gather_hosts(w, DETAIL_FACTS, v);
         if (r < 0)
                 return r;
 
@@ -33,10 +34,15 @@ static int gather_outcome(Work *w, View *v, char **reterr) {
                         h->reach = host_is_unreachable(view_host(v, h->address)->error_code) ? REACH_SILENT
                                                                                              : REACH_ANSWERS;
 
-        return view_gather_survey_and_data(w, w->request->kind->adds ? SURVEY_KNOWN_LOGINS : 0, v);
+        r = view_compare_data(w, v);
+        if (r < 0)
+                return r;
+
+        return view_gather_survey(w, survey, v);
 }
 
-int verify_outcome(Work *w, Moment moment, char **reterr) {
+/* Fails if the cluster cannot be judged yet. Otherwise *ret_found names the new findings that last, or stays NULL. */
+static int find_lasting(Work *w, const Verification *how, char **ret_found, char **reterr) {
         uint64_t deadline = 0;
 
         for (;;) {
@@ -44,73 +50,103 @@ int verify_outcome(Work *w, Moment moment, char **reterr) {
                 _cleanup_free_ char *why = NULL;
                 int r;
 
-                r = gather_outcome(w, &v, reterr);
+                r = gather_outcome(w, how->survey, &v, reterr);
                 if (r < 0)
                         return r;
 
-                r = judge_obstacles(w, &v, moment, reterr);
+                r = judge_obstacles(w, &v, how->moment, reterr);
                 if (r < 0)
                         return r;
 
-                r = judge(w, &v, moment, &why);
+                r = judge(w, &v, how->moment, &why);
                 if (r >= 0 || r == -ENOMEM)
                         return r;
 
                 if (deadline == 0) {
                         deadline = now_boot() + HOST_UNREACHABLE_USEC;
                         work_progress(w, "checking again for %u s: %s", HOST_UNREACHABLE_SECONDS, error_text(why, r));
-                } else if (now_boot() >= deadline)
-                        return txn_remember(w->transaction, FAILED_CHECKS, json_string(error_text(why, r)), reterr);
+                } else if (now_boot() >= deadline) {
+                        *ret_found = strdup(error_text(why, r));
+                        return *ret_found ? 0 : -ENOMEM;
+                }
 
-                r = work_sleep(w, ROUND_PAUSE);
+                r = work_sleep(w, VERIFY_INTERVAL);
                 if (r < 0)
                         return r;
         }
 }
 
-char *verify_failure(const Work *w) {
-        const char *why = json_string_value(txn_recall(w->transaction, FAILED_CHECKS));
-
-        if (!why)
-                return NULL;
-        if (w->request->kind->nodes_max == 0)
-                return format("the job has done what was requested, but a check now fails: %s", why);
-        return format("the members were changed as requested, but a check now fails: %s", why);
-}
-
-static int verify_apply(void *world, char **reterr) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+int verify_apply(void *world, char **reterr) {
         Work *w = world;
+        const Verification *how = w->plan->verification;
+        _cleanup_free_ char *found = NULL;
         int r;
 
-        r = cluster_members(w, &members, reterr);
-        if (r < 0)
-                return r;
+        assert(how);
 
-        r = cluster_check_members(w, members, /* with_new= */ true, reterr);
-        if (r < 0)
-                return r;
-
-        FOREACH_HOST (h, w, HOSTS_VOTERS) {
-                r = cluster_wait_caught_up(w, h, w->config->step_timeout_usec, reterr);
+        if (how->before) {
+                r = how->before(w, reterr);
                 if (r < 0)
                         return r;
         }
-
-        r = cluster_forget_probe(w, reterr);
-        if (r < 0)
-                return r;
 
         r = data_check(w, reterr);
         if (r < 0)
                 return r;
 
-        return verify_outcome(w, MOMENT_VERIFY, reterr);
+        r = find_lasting(w, how, &found, reterr);
+        if (r < 0)
+                return r;
+
+        if (found) {
+                r = NOTE(w, engine_notes, failed_checks, found, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (!how->after)
+                return 0;
+        return how->after(w, reterr);
 }
 
-const Step step_verify = {
-        .name = "verify",
-        .title = "Verifying members and data",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
-        .apply = verify_apply,
-};
+static int find_lasting_after_rollback(Work *w, void *ret_found, char **reterr) {
+        int r;
+
+        r = work_open_etcd(w, reterr); /* the root client has its old files again */
+        if (r < 0)
+                return r;
+
+        return find_lasting(w, &(Verification){ .moment = MOMENT_SHRUNK }, ret_found, reterr);
+}
+
+int verify_rollback(Work *w, char **reterr) {
+        const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL, .announce = true };
+        _cleanup_free_ char *found = NULL, *why = NULL;
+        int r;
+
+        /* A node that has taken the job over has just lost its root client. */
+        if (work_this_host(w)->joins > 0) {
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                           "This host has left the cluster, and cannot check it. On a member, run: dhetcd doctor");
+                return 0;
+        }
+
+        work_progress(w, "verifying members, data and clients");
+        r = work_retry(w, &retry, find_lasting_after_rollback, &found, &why);
+        if (r == -ESHUTDOWN || r == -ENOMEM)
+                return r;
+
+        return NOTE(w, engine_notes, failed_checks_of_rollback, r < 0 ? error_text(why, r) : found, reterr);
+}
+
+char *verify_failure(const Work *w) {
+        const EngineNotes notes = NOTES(w, engine_notes);
+
+        if (notes.failed_checks_of_rollback)
+                return format("a check now fails: %s", notes.failed_checks_of_rollback);
+        if (!notes.failed_checks || txn_is_back(w->transaction))
+                return NULL;
+        if (w->request->kind->nodes_max == 0)
+                return format("the job has done what was requested, but a check now fails: %s", notes.failed_checks);
+        return format("the members were changed as requested, but a check now fails: %s", notes.failed_checks);
+}

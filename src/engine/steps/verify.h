@@ -1,13 +1,25 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "engine/work.h"
-#include "inspect/checks/check.h"
+/* The table of checks at the end of a job. A finding that the job has caused and that lasts makes the job a failed one,
+ * which still unlocks its hosts. */
 
-/* Runs the table of checks after the point of no return. Fails, to be tried again, where the job cannot be completed
- * yet.
- * A finding that the job has caused and that lasts is recorded, and 0 is returned: the job unlocks its hosts. */
-int verify_outcome(Work *w, Moment moment, char **reterr) _must_check_;
+#include "engine/gather.h"
+#include "engine/judge.h"
 
-/* Returns a sentence on what was recorded so, which makes the job a failed one; NULL if nothing was. Caller frees. */
+/* A kind's share. Its functions may be NULL; if one fails, the step is tried again. */
+typedef struct Verification {
+        Moment moment;
+        SurveyFlags survey;
+        int (*before)(Work *w, char **reterr); /* waits for the cluster that the job has made */
+        int (*after)(Work *w, char **reterr);
+} Verification;
+
+/* The step. Fails, to be tried again, where the job cannot be completed yet. */
+int verify_apply(void *world, char **reterr) _must_check_;
+
+/* The same once a finished job is undone on its hosts. Nothing that it finds holds up the rollback. */
+int verify_rollback(Work *w, char **reterr) _must_check_;
+
+/* Returns a sentence on the findings that have lasted; NULL if there are none. Caller frees. */
 char *verify_failure(const Work *w);

@@ -4,10 +4,10 @@
 
 #include <inttypes.h>
 
+#include "add.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */
 #define FIRST_PAUSE (10 * USEC_PER_MSEC)      /* after promote_wait() those 5 s are all but over */

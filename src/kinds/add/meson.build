@@ -2,8 +2,6 @@
 kind_traits += files('traits.c')
 kind_sources += files(
   'add-learner.c',
-  'gate.c',
-  'generate-package.c',
   'learner.c',
   'plan.c',
   'preflight-roster.c',
@@ -11,9 +9,13 @@ kind_sources += files(
   'preflight.c',
   'promote-wait.c',
   'promote.c',
+  'restart.c',
   'shared-settings.c',
   'start.c',
+  'state.c',
   'sync.c',
   'trust-new-ca.c',
+  'undo.c',
   'unpack-package.c',
+  'verify.c',
 )

@@ -8,54 +8,15 @@
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"
 #include "engine/retry.h"
+#include "engine/steps/choose-hosts.h"
 #include "preflight.h"
 
+#define ALREADY_MEMBERS "the nodes are already members of the cluster"
 #define NUMBER_MAX 99U /* in a member's name */
-
-/* The node number in a member's name: "etcd-3" -> 3; 0 where there is none. */
-static unsigned number_of(const char *name) {
-        const char *dash = strrchr(name, '-');
-        unsigned number = 0;
-        int end = 0;
-
-        return dash && sscanf(dash + 1, "%2u%n", &number, &end) == 1 && dash[1 + end] == '\0' ? number : 0;
-}
-
-static int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[static ADDRESS_MAX], char **reterr) {
-        uint16_t port;
-
-        if (m->learner)
-                return fail(reterr, -EBUSY,
-                            "member %" PRIx64 " is already a learner, and etcd allows only one at a time. Promote or "
-                            "remove it first: \"etcdctl.sh member remove %" PRIx64 "\"",
-                            m->id, m->id);
-        if (*m->name == '\0')
-                return fail(reterr, -EHOSTDOWN,
-                            "member %" PRIx64
-                            " has never started. Start it, or remove it with \"etcdctl.sh member remove %" PRIx64 "\"",
-                            m->id, m->id);
-        if (number_of(m->name) == 0)
-                return fail(reterr, -EUCLEAN,
-                            "member '%s' has no node number in its name; config_generator.sh uses names such as etcd-1",
-                            m->name);
-        if (strv_length(m->peer_urls) != 1 || strv_length(m->client_urls) < 1 ||
-            address_from_url(m->peer_urls[0], ret_address, &port) < 0)
-                return fail(
-                        reterr, -EUCLEAN,
-                        "member '%s' does not have exactly one peer URL https://ADDRESS:PORT, which new members and "
-                        "ssh need. Give it one, without a restart: \"etcdctl.sh member update %" PRIx64
-                        " --peer-urls=https://ADDRESS:%u\", and write the same as initial-advertise-peer-urls into "
-                        "its config.yaml",
-                        m->name, m->id, DH_ETCD_PEER_PORT);
-        if (strv_contains(w->request->nodes, ret_address))
-                return fail(reterr, -EEXIST, "%s is already a member of the cluster ('%s'); name only the other nodes",
-                            ret_address, m->name);
-        return 0;
-}
 
 static const EtcdMember *find_number(const EtcdMembers *members, unsigned number) {
         for (size_t i = 0; i < members->n; i++)
-                if (number_of(members->items[i].name) == number)
+                if (node_number_of(members->items[i].name) == number)
                         return members->items + i;
         return NULL;
 }
@@ -78,23 +39,6 @@ static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, 
                             : 0;
 }
 
-int preflight_plan_member(Work *w, const EtcdMember *m, char **reterr) {
-        _cleanup_free_ char *endpoint = NULL;
-        char address[ADDRESS_MAX];
-        Host *h;
-        int r;
-
-        r = check_member_entry(w, m, address, reterr);
-        if (r < 0)
-                return r;
-
-        r = etcd_member_endpoint(m, &endpoint);
-        if (r < 0)
-                return r;
-
-        return work_add_host(w, address, m->name, number_of(m->name), m->peer_urls[0], endpoint, m->id, &h);
-}
-
 int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) {
         size_t planned = 0, next = 0;
         char address[ADDRESS_MAX];
@@ -111,7 +55,7 @@ int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) {
 
                 if (m) {
                         planned++;
-                        r = preflight_plan_member(w, m, reterr);
+                        r = choose_member(w, m, reterr);
                 } else if (w->request->nodes[next])
                         r = plan_new_node(w, w->request->nodes[next++], members, number, reterr);
                 else
@@ -162,7 +106,7 @@ static bool is_voting_node(const Work *w, const EtcdMember *m) {
                address_from_url(m->peer_urls[0], address, &port) >= 0 && strv_contains(w->request->nodes, address);
 }
 
-/* Sets w->present if every node of the job is a healthy voter already: then nothing is left to do. */
+/* Sets w->needless if every node of the job is a healthy voter already: then nothing is left to do. */
 static int find_present(Work *w, View *v, char **reterr) {
         const EtcdMembers *members = v->cluster.list;
         size_t found = 0;
@@ -178,38 +122,11 @@ static int find_present(Work *w, View *v, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        w->present = members->n;
+        w->needless = ALREADY_MEMBERS;
         return 0;
 }
 
 /* ---- the member that leaves ---- */
-
-bool preflight_is_old_member(const Work *w, const EtcdMember *m) {
-        char found[ADDRESS_MAX];
-        uint16_t port;
-
-        STRV_FOREACH (url, m->peer_urls)
-                if (address_from_url(*url, found, &port) >= 0 && streq(found, w->request->old))
-                        return true;
-        return false;
-}
-
-int preflight_plan_old_member(Work *w, const EtcdMember *m) {
-        _cleanup_free_ char *endpoint = NULL;
-        Host *h;
-        int r;
-
-        r = etcd_member_endpoint(m, &endpoint);
-        if (r < 0)
-                return r;
-
-        r = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
-        if (r < 0)
-                return r;
-
-        h->role = !m->learner && *m->name && endpoint ? ROLE_LEAVING : ROLE_LEFT;
-        return 0;
-}
 
 static int plan_without_old(Work *w, View *v, char **reterr) {
         int r;
@@ -221,7 +138,7 @@ static int plan_without_old(Work *w, View *v, char **reterr) {
                                    w->request->old);
         if (r < 0)
                 return r;
-        if (!w->present)
+        if (!w->needless)
                 return fail(reterr, -ENOENT, "%s is not a member of the cluster; to add %s: dhetcd add %s",
                             w->request->old, w->request->nodes[0], w->request->nodes[0]);
         return 0;
@@ -236,21 +153,21 @@ static int plan_old(Work *w, View *v, char **reterr) {
         int r;
 
         for (size_t i = 0; i < members->n; i++)
-                if (preflight_is_old_member(w, members->items + i))
+                if (is_old_member(w, members->items + i))
                         old = members->items + i;
         if (!old)
                 return plan_without_old(w, v, reterr);
 
         r = wait_for_member(w, v, old, &why);
         if (r >= 0) {
-                w->present = streq(w->request->nodes[0], w->request->old) ? members->n : 0;
+                w->needless = streq(w->request->nodes[0], w->request->old) ? ALREADY_MEMBERS : NULL;
                 return 0;
         }
         /* If its peer port answers, a firewall or a certificate keeps it from this host alone. */
         if (r != -EHOSTDOWN || quorum_peer_answers(w, old->peer_urls[0]))
                 return fail(reterr, r, "%s", error_text(why, r));
 
-        r = preflight_plan_old_member(w, old);
+        r = choose_old_member(w, old);
         if (r < 0)
                 return r;
 
@@ -279,39 +196,25 @@ static int plan_living(Work *w, const EtcdMembers *members, char **reterr) {
         return preflight_plan_hosts(w, &living, reterr);
 }
 
-int preflight_complete_roster(Work *w, const HostFacts *own, char **reterr) {
-        if (!work_this_host(w)) {
-                Host *h;
-                int r = work_add_this_host(w, own, &h, reterr);
-
-                if (r < 0)
-                        return r;
-        }
-        return work_set_voters(w);
-}
-
-int preflight_plan_roster(Work *w, const HostFacts *own, View *v, char **reterr) {
+int preflight_choose_hosts(Work *w, Examined *x, char **reterr) {
+        View *v = &x->view;
         int r;
 
         if (!w->request->old) {
                 r = find_present(w, v, reterr);
-                if (r < 0 || w->present)
+                if (r < 0 || w->needless)
                         return r;
         }
 
-        r = preflight_wait_for_learner(w, own, v, reterr);
+        r = preflight_wait_for_learner(w, &x->own, v, reterr);
         if (r < 0)
                 return r;
 
         if (w->request->old) {
                 r = plan_old(w, v, reterr);
-                if (r < 0 || w->present)
+                if (r < 0 || w->needless)
                         return r;
         }
 
-        r = plan_living(w, v->cluster.list, reterr);
-        if (r < 0)
-                return r;
-
-        return preflight_complete_roster(w, own, reterr);
+        return plan_living(w, v->cluster.list, reterr);
 }

@@ -2,9 +2,9 @@
 
 #include "promote-wait.h"
 
+#include "add.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 
 #define HEALTH_INTERVAL (5 * USEC_PER_SEC) /* etcd's constant of that name */
 #define CONNECT_USEC USEC_PER_SEC          /* from the start of etcd's process until it has connected to its peers */

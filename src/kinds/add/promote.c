@@ -4,10 +4,10 @@
  * and a cluster of one voter has then lost its quorum; so the learner is asked itself right before. With
  * authentication on, only the leader promotes. */
 
+#include "add.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
-#include "engine/steps/steps.h"
-#include "gate.h"
+#include "engine/steps/gate.h"
 #include "learner.h"
 #include "promote-wait.h"
 
@@ -43,7 +43,7 @@ static int promote_happened(void *world, char **reterr) {
 static int promote_check(void *world, char **reterr) {
         int r;
 
-        r = gate_pass(world, reterr);
+        r = gate_pass(world, MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES, reterr);
         if (r < 0)
                 return r;
 

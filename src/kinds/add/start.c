@@ -6,10 +6,10 @@
 
 #include <assert.h>
 
+#include "add.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 
 /* etcd is ready only once it has its data. As long as that arrives, the time for the transfer counts. */
 static uint64_t start_timeout(const Config *config) {

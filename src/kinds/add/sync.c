@@ -5,9 +5,9 @@
 
 #include <inttypes.h>
 
+#include "add.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
-#include "engine/steps/steps.h"
 #include "learner.h"
 
 #define PROGRESS_INTERVAL USEC_PER_SEC

@@ -6,20 +6,14 @@
 
 #include "trust-new-ca.h"
 
+#include "add.h"
 #include "basic/error.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "inspect/view.h"
 #include "unpack-package.h"
-
-void lacking_done(Lacking *l) {
-        certificates_done(&l->peers);
-        certificates_done(&l->users);
-        certificates_done(&l->unproven);
-}
 
 static int add_missing(Certificates *list, const Certificates *wanted, const Certificates *present) {
         for (size_t i = 0; i < wanted->n; i++)

@@ -8,33 +8,17 @@
 
 #include "unpack-package.h"
 
+#include "add.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "deephaven/package.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/steps/finish.h"
+#include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
-#include "engine/steps/steps.h"
 #include "shared-settings.h"
-
-#define UNPACKED_EARLY "unpacked-early" /* a note in the log */
-
-int deliver_package(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *path = work_package_path(w), *data = NULL;
-        char digest[DIGEST_HEX_SIZE];
-        size_t size;
-        int r;
-
-        r = path ? read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size) : -ENOMEM;
-        if (r < 0)
-                return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
-        r = digest_bytes(data, size, digest);
-        if (r >= 0)
-                r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);
-        explicit_bzero(data, size);
-        return r;
-}
 
 /* The generator numbers all nodes by their order, whatever numbers the members have. */
 static unsigned place_in_package(Work *w, const Host *node) {
@@ -95,7 +79,7 @@ static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
                 return r;
 
         if (h->joins == 0)
-                return finish_host(w, h, /* check= */ true, reterr);
+                return finish_host(w, h, step_unpack.name, reterr);
 
         r = unpack_on_host(w, h, shared, reterr);
         if (r < 0)
@@ -114,7 +98,7 @@ static int unpack_apply(void *world, char **reterr) {
         const Host *source = settings_source(w);
         int r;
 
-        if (txn_recall(w->transaction, UNPACKED_EARLY))
+        if (NOTES(w, add_notes).unpacked_early)
                 return 0;
 
         if (!source)
@@ -139,14 +123,14 @@ static int unpack_apply(void *world, char **reterr) {
 int unpack_early(Work *w, char **reterr) {
         int r;
 
-        if (work_was_begun(w, &step_unpack, 0) || txn_recall(w->transaction, UNPACKED_EARLY))
+        if (work_was_begun(w, &step_unpack, 0) || NOTES(w, add_notes).unpacked_early)
                 return 0;
 
         r = unpack_apply(w, reterr);
         if (r < 0)
                 return r;
 
-        return txn_remember(w->transaction, UNPACKED_EARLY, json_true(), reterr);
+        return NOTE(w, add_notes, unpacked_early, true, reterr);
 }
 
 static void unpack_foresee(void *world, StepForecast *f) {

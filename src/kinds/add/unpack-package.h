@@ -3,8 +3,5 @@
 
 #include "engine/work.h"
 
-/* Sends the job's package to a host. */
-int deliver_package(Work *w, Host *h, char **reterr) _must_check_;
-
 /* Does the work of the step "unpack" now, unless it is done. That step then has nothing left to do. */
 int unpack_early(Work *w, char **reterr) _must_check_;

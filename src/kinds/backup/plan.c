@@ -7,26 +7,18 @@
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
-#include "engine/steps/steps.h"
+#include "engine/steps/skeleton.h"
 
-typedef struct Listing {
-        HostFacts own;
-        View view;
-} Listing;
-
-static void listing_done(Listing *listing) {
-        host_facts_done(&listing->own);
-        view_done(&listing->view);
+static int try_list(Work *w, void *userdata, char **reterr) {
+        return examine_list_members(w, userdata, reterr);
 }
 
-static int list_members(Work *w, void *userdata, char **reterr) {
-        Listing *listing = userdata;
-
-        return view_list_members(w, &listing->own, /* need_quorum= */ true, &listing->view, reterr);
+static int list_members(Work *w, Examined *x, char **reterr) {
+        return cluster_persist(w, try_list, x, reterr);
 }
 
-/* A voter that does not answer becomes a lost host, and so is waited for only once. */
-static int plan_voters(Work *w, const View *v) {
+static int choose_voters(Work *w, Examined *x, char **reterr) {
+        View *v = &x->view;
         unsigned number = 0;
 
         FOREACH_VIEW_MEMBER (m, v) {
@@ -43,6 +35,15 @@ static int plan_voters(Work *w, const View *v) {
                         return r;
 
                 h->member_down = m->health <= MEMBER_OTHER;
+        }
+        return 0;
+}
+
+/* A voter that does not answer becomes a lost host, and so is waited for only once. */
+static int leave_out_silent(Work *w, Examined *x, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const ViewMember *m = view_member_by_id(&x->view, h->member_id);
+
                 host_set_lost(h, h->member_down);
                 if (!member_answers(m))
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
@@ -51,42 +52,22 @@ static int plan_voters(Work *w, const View *v) {
         return work_set_voters(w);
 }
 
+static const Examination examination = {
+        .moment = MOMENT_BACKUP,
+        .flags = EXAMINE_THIS_HOST,
+        .list_members = list_members,
+        .choose_hosts = choose_voters,
+        .check_members = leave_out_silent,
+};
+
 static int save_apply(void *world, char **reterr) {
-        _cleanup_(listing_done) Listing listing = {};
-        View *v = &listing.view;
-        Work *w = world;
         int r;
 
-        r = view_open(w, &listing.own, reterr);
+        r = examine_run(world, reterr);
         if (r < 0)
                 return r;
 
-        r = cluster_persist(w, list_members, &listing, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_query_members(w, v);
-        if (r < 0)
-                return r;
-
-        r = plan_voters(w, v);
-        if (r < 0)
-                return r;
-
-        r = view_compare_data(w, v);
-        if (r < 0)
-                return r;
-
-        r = view_add_own_facts(v, &listing.own);
-        if (r < 0)
-                return r;
-
-        r = judge(w, v, MOMENT_BACKUP, reterr);
-        if (r < 0)
-                return r;
-
-        w->db_size = view_db_size(v);
-        return step_backup.apply(w, reterr);
+        return step_backup.apply(world, reterr);
 }
 
 static const Step step_save = {
@@ -98,4 +79,4 @@ static const Step step_save = {
 
 static const Step *const steps[] = { &step_save };
 
-const Plan plan_backup = { steps, ELEMENTSOF(steps), NULL };
+const Plan plan_backup = { PLAN_STEPS(steps), .examination = &examination };

@@ -8,14 +8,14 @@
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 
-#define COMPACTED "compacted" /* a note in the log: the revision, written before etcd is asked */
 #define NOT_REQUESTED "the keys' old revisions are discarded only with --compact"
 
 static int compact_check(void *world, char **reterr) {
         const Work *w = world;
 
-        return w->request->compact ? 1 : skip_step(reterr, NOT_REQUESTED);
+        return OPTIONS(w, defrag_options).compact ? 1 : skip_step(reterr, NOT_REQUESTED);
 }
 
 static int newest_revision(Work *w, void *userdata, char **reterr) {
@@ -47,7 +47,7 @@ static int compact_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = txn_remember(w->transaction, COMPACTED, json_integer(newest), reterr);
+        r = NOTE(w, defrag_notes, compacted, newest, reterr);
         if (r < 0)
                 return r;
 
@@ -68,19 +68,19 @@ static int compact_apply(void *world, char **reterr) {
 }
 
 char *compact_missing(Work *w) {
-        const json_t *revision = txn_recall(w->transaction, COMPACTED);
+        int64_t revision = NOTES(w, defrag_notes).compacted;
 
-        if (!revision)
+        if (revision == 0)
                 return NULL;
-        return format("the compaction of the history before revision %" JSON_INTEGER_FORMAT
+        return format("the compaction of the history before revision %" PRId64
                       " cannot be undone. The job's backup has that history; see: dhetcd show %s",
-                      json_integer_value(revision), w->job);
+                      revision, w->job);
 }
 
 static void compact_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = !w->request->compact;
+        f->skipped = !OPTIONS(w, defrag_options).compact;
         f->why = f->skipped ? NOT_REQUESTED
                             : "all keys keep their current values; a client that watches or reads from an older "
                               "revision gets an error";

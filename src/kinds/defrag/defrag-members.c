@@ -9,7 +9,7 @@
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/rolling-restart.h"
-#include "engine/steps/all-members.h"
+#include "engine/notes.h"
 
 #define SLOW_BYTES_PER_SEC (2 * MIB) /* for the deadline */
 #define BYTES_PER_SEC (50 * MIB)     /* for the forecast */

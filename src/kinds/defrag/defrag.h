@@ -4,10 +4,22 @@
 /* dhetcd defrag. No file of a host's configuration changes, and a defragmented database has the data of the old one.
  * So going back only means that every member runs again, and the job's own log decides its recovery. */
 
+#include "engine/steps/skeleton.h"
 #include "engine/work.h"
 #include "inspect/view.h"
 
 #define MIB ((uint64_t) 1 << 20)
+
+typedef struct DefragOptions {
+        bool compact; /* the keys' history is discarded first */
+} DefragOptions;
+DECLARE_RECORD_PART(DefragOptions, defrag_options);
+
+typedef struct DefragNotes {
+        int64_t compacted;       /* the revision, noted before etcd is asked */
+        const char *alarm_stays; /* the reason */
+} DefragNotes;
+DECLARE_RECORD_PART(DefragNotes, defrag_notes);
 
 /* Returns the size at which a member raises NOSPACE. `facts` count where the member serves no metrics. */
 uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts);
@@ -21,4 +33,5 @@ static inline bool fits_quota(uint64_t size, uint64_t quota) {
 char *compact_missing(Work *w);
 char *disarm_missing(Work *w);
 
-extern const Step step_defrag_probe, step_defrag_check, step_compact, step_defrag, step_disarm;
+extern const Examination defrag_examination;
+extern const Step step_defrag_check, step_compact, step_defrag, step_disarm;

@@ -8,9 +8,8 @@
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
-#include "engine/steps/all-members.h"
+#include "engine/notes.h"
 
-#define ALARM_STAYS "alarm-stays" /* a note in the log: the reason */
 #define NOSPACE_AT "NOSPACE at "
 
 /* Returns the member of the next NOSPACE in etcd_alarms()' text, and moves the cursor behind it; 0 at the end. */
@@ -33,7 +32,7 @@ static bool has_alarm(const View *v, uint64_t member_id) {
 }
 
 /* Returns 1 and the reason if the alarm's cause is not known to be gone, else 0. */
-static int find_cause(const Work *w, const View *v, json_t **ret) {
+static int find_cause(const Work *w, const View *v, char **ret) {
         FOREACH_VIEW_MEMBER (m, v) {
                 const Host *h = work_find_member(w, m->id);
                 uint64_t quota;
@@ -41,19 +40,20 @@ static int find_cause(const Work *w, const View *v, json_t **ret) {
                 if (!h)
                         continue;
                 if (!member_works(m) && has_alarm(v, m->id)) {
-                        *ret = json_sprintf("%s raised the alarm, and does not answer. Bring it back, or remove it "
-                                            "from the cluster with \"dhetcd remove %s\"; then run: dhetcd defrag",
-                                            h->address, h->address);
+                        *ret = format("%s raised the alarm, and does not answer. Bring it back, or remove it "
+                                      "from the cluster with \"dhetcd remove %s\"; then run: dhetcd defrag",
+                                      h->address, h->address);
                         return 1;
                 }
 
                 quota = defrag_quota(m, &h->facts);
                 if (member_works(m) && !fits_quota(m->status.db_size, quota)) {
-                        *ret = json_sprintf("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
-                                            " MiB. %s: dhetcd defrag --compact",
-                                            h->address, m->status.db_size / MIB, quota / MIB,
-                                            w->request->compact ? "Delete keys, or raise quota-backend-bytes; then run"
-                                                                : "Discard the keys' history too");
+                        *ret = format("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
+                                      " MiB. %s: dhetcd defrag --compact",
+                                      h->address, m->status.db_size / MIB, quota / MIB,
+                                      OPTIONS(w, defrag_options).compact
+                                              ? "Delete keys, or raise quota-backend-bytes; then run"
+                                              : "Discard the keys' history too");
                         return 1;
                 }
         }
@@ -80,7 +80,7 @@ static int clear_alarms(Work *w, const View *v, char **reterr) {
 static int disarm_apply(void *world, char **reterr) {
         _cleanup_(view_done) View v = {};
         Work *w = world;
-        json_t *cause;
+        _cleanup_free_ char *cause = NULL;
         int r;
 
         r = view_gather_members(w, &v, reterr);
@@ -101,18 +101,18 @@ static int disarm_apply(void *world, char **reterr) {
                 return r;
 
         if (find_cause(w, &v, &cause) > 0)
-                return txn_remember(w->transaction, ALARM_STAYS, cause, reterr);
+                return NOTE(w, defrag_notes, alarm_stays, cause ?: strerror(ENOMEM), reterr);
 
         r = clear_alarms(w, &v, reterr);
         if (r < 0)
                 return r;
 
         return note_summary(w, reterr, "%s. The alarm NOSPACE is cleared, and etcd takes writes again",
-                            json_string_value(txn_recall(w->transaction, "summary")) ?: "defragmented");
+                            NOTES(w, job_notes).summary ?: "defragmented");
 }
 
 char *disarm_missing(Work *w) {
-        const char *cause = json_string_value(txn_recall(w->transaction, ALARM_STAYS));
+        const char *cause = NOTES(w, defrag_notes).alarm_stays;
 
         return cause ? format("the alarm NOSPACE stays, and etcd refuses writes: %s", cause) : NULL;
 }

@@ -3,7 +3,8 @@ kind_traits += files('traits.c')
 kind_sources += files(
   'compact.c',
   'defrag-members.c',
-  'defrag-probe.c',
   'disarm.c',
+  'examine.c',
   'plan.c',
+  'state.c',
 )

@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "defrag.h"
-#include "engine/steps/all-members.h"
-#include "engine/steps/steps.h"
 
 /* clang-format off */
 static const Step *const steps[] = {
-        &step_defrag_probe, /* nothing is changed */
-        &step_lock_members,
+        STEP_EXAMINE(.name = "defrag-probe",
+                     .title = "Checking the quorum, the disk space, and what each member would gain"),
+        STEP_LOCK(.name = "lock"),
         &step_defrag_check, /* each host could do it */
         &step_backup,
         &step_compact,      /* only on request; never undone */
         &step_defrag,       /* one member at a time; the point of no return */
         &step_disarm,
-        &step_verify_members,
+        STEP_VERIFY(.name = "verify", .title = "Verifying members, data and clients"),
         &step_unlock,
 };
 /* clang-format on */
@@ -22,14 +21,9 @@ static char *defrag_missing(Work *w) {
         return txn_is_back(w->transaction) ? compact_missing(w) : disarm_missing(w);
 }
 
-/* No step after the point of no return changes a host. */
-static int nothing_missed(Work *w, Host *h, char **reterr) {
-        return 0;
-}
-
 const Plan plan_defrag = {
-        .steps = steps,
-        .n = ELEMENTSOF(steps),
+        PLAN_STEPS(steps),
+        .examination = &defrag_examination,
+        .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
         .missing = defrag_missing,
-        .finish_host = nothing_missed,
 };

@@ -9,14 +9,43 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "cnf-status.h"
 #include "deephaven/installer.h"
+#include "engine/cnf-status.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
-#include "kinds/plans.h"
-#include "left-to-do.h"
+#include "engine/left-to-do.h"
+#include "engine/notes.h"
+#include "run-installer.h"
 
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)
+
+typedef struct InstallOptions {
+        const char *dir; /* the installer's folder */
+        const char *expect;
+} InstallOptions;
+DECLARE_RECORD_PART(InstallOptions, install_options);
+
+typedef struct InstallNotes {
+        bool complete; /* the installer has run to its end */
+} InstallNotes;
+DECLARE_RECORD_PART(InstallNotes, install_notes);
+
+/* clang-format off */
+DEFINE_RECORD(InstallOptions, install_options,
+        FIELD(dir, .key = "installer-dir"),
+        FIELD(expect));
+
+DEFINE_RECORD(InstallNotes, install_notes,
+        FIELD(complete, .key = "installer-complete"));
+/* clang-format on */
+
+static const char *installer_dir(const Work *w) {
+        return OPTIONS(w, install_options).dir;
+}
+
+/* Returns whether the installer is to run up to the failure that the vendor's page expects. */
+static bool expects_setup_check(const Work *w) {
+        return streq(OPTIONS(w, install_options).expect, "etcd-setup-check");
+}
 
 /* ---- cluster.cnf ---- */
 
@@ -54,7 +83,7 @@ static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, c
 
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
-        const char *dir = w->request->install.dir;
+        const char *dir = installer_dir(w);
         _cleanup_free_ char *path = format("%s/" CNF_FILE, dir);
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
@@ -99,7 +128,7 @@ static int missing_in_cnf(Work *w, char ***ret, char **reterr) {
 
 /* "dhetcd cnf add", as the owner of the folder: nobody's rights are lent to who can change what is in it. */
 static int extend_cnf(Work *w, char **reterr) {
-        _cleanup_free_ char *option = format("--installer-dir=%s", w->request->install.dir);
+        _cleanup_free_ char *option = format("--installer-dir=%s", installer_dir(w));
         _cleanup_strv_ char **missing = NULL, **still_missing = NULL, **argv = NULL;
         _cleanup_(installer_done) Installer i = {};
         InstallerOutput output = {};
@@ -108,7 +137,7 @@ static int extend_cnf(Work *w, char **reterr) {
         r = missing_in_cnf(w, &missing, reterr);
         if (r < 0 || !missing)
                 return r;
-        r = installer_find(w->request->install.dir, &i, reterr);
+        r = installer_find(installer_dir(w), &i, reterr);
         if (r < 0)
                 return r;
 
@@ -143,7 +172,7 @@ static int extend_cnf(Work *w, char **reterr) {
 
 /* Compares the installer's cluster.cnf with the member list. Fails on a host that cannot ask etcd. */
 static int read_cnf_status(Work *w, CnfStatus *ret) {
-        _cleanup_free_ char *path = format("%s/" CNF_FILE, w->request->install.dir);
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, installer_dir(w));
         _cleanup_strv_ char **members = NULL;
         int r;
 
@@ -157,7 +186,7 @@ static int read_cnf_status(Work *w, CnfStatus *ret) {
 
 /* Why the installer's check of etcd has failed, and the command that helps. */
 static int explain_setup_check(Work *w, char **reterr) {
-        const char *dir = w->request->install.dir;
+        const char *dir = installer_dir(w);
         _cleanup_free_ char *hosts = NULL, *command = NULL;
         _cleanup_(cnf_status_done) CnfStatus s = {};
 
@@ -208,7 +237,7 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
         if (r < 0)
                 return r;
         installer_done(i);
-        r = installer_find(w->request->install.dir, i, reterr);
+        r = installer_find(installer_dir(w), i, reterr);
         if (r >= 0 && path_exists(i->script) <= 0)
                 return fail(reterr, -ENOENT, "the jar did not generate %s", i->script);
         return r;
@@ -230,7 +259,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                 return fail(reterr, r, "%s", error_text(why, r));
         switch (installer_output_verdict(&output, r >= 0)) {
         case INSTALLER_SUCCEEDED:
-                return txn_remember(w->transaction, INSTALLER_COMPLETE, json_true(), reterr);
+                return NOTE(w, install_notes, complete, true, reterr);
         case INSTALLER_FAILED_AS_EXPECTED:
                 if (!expects)
                         return explain_setup_check(w, reterr);
@@ -246,7 +275,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
 static int run_all(Work *w, bool expects, char **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
-        int r = installer_find(w->request->install.dir, &i, reterr);
+        int r = installer_find(installer_dir(w), &i, reterr);
 
         if (r >= 0 && i.jar)
                 r = run_jar(w, &i, deadline, reterr);
@@ -285,7 +314,6 @@ static int check_version_of(Work *w, const char *address, char **reterr) {
 /* The preflight refuses another version, but only after the installer has made its changes. So the new nodes, and the
  * members that this host's config.yaml names, are asked first. */
 static int check_versions(Work *w, char **reterr) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_free_ char *members = NULL;
         char *rest = NULL;
@@ -297,10 +325,7 @@ static int check_versions(Work *w, char **reterr) {
                         return r;
         }
 
-        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
-        if (r < 0)
-                return r;
-        r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
+        r = describe_this_host(w, &facts, reterr);
         if (r < 0)
                 return r;
         members = strdup(facts.config.initial_cluster ?: "");
@@ -332,7 +357,7 @@ static int install_check(void *world, char **reterr) {
         _cleanup_strv_ char **missing = NULL;
         int r;
 
-        r = installer_find(w->request->install.dir, &i, reterr);
+        r = installer_find(installer_dir(w), &i, reterr);
         if (r < 0)
                 return r;
         if (w->request->kind->adds) {
@@ -355,10 +380,10 @@ static int install_apply(void *world, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        r = run_all(w, w->request->install.expects || w->request->kind == &kind_grow, reterr);
+        r = run_all(w, expects_setup_check(w) || w->request->kind->adds, reterr);
         if (r < 0)
                 return r;
-        if (w->request->kind == &kind_install) /* this step is the whole job */
+        if (w->steps.n == 1) /* this step is the whole job */
                 left_to_do_report(w);
         return 0;
 }
@@ -375,16 +400,15 @@ static int left(const Work *w, int error, char **reterr) {
         return fail(reterr, error,
                     "the nodes are members, but the installer did not finish, because the job was interrupted. Run it: "
                     "dhetcd install --installer-dir='%s'",
-                    w->request->install.dir);
+                    installer_dir(w));
 }
 
-int install_end_elsewhere(Work *w, const char *text, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+char *install_again_missing(Work *w) {
+        char *why = NULL;
 
-        if (w->request->kind != &kind_grow || txn_recall(w->transaction, INSTALLER_COMPLETE))
-                return txn_end(w->transaction, TXN_SUCCEEDED, text, reterr);
-        (void) left(w, -EINTR, &why);
-        return txn_end(w->transaction, TXN_FAILED, why, reterr);
+        if (!NOTES(w, install_notes).complete)
+                (void) left(w, -EINTR, &why);
+        return why;
 }
 
 /* Only the worker that was asked to begins it: neither one that recovers the job, perhaps on another host or as a part
@@ -392,9 +416,9 @@ int install_end_elsewhere(Work *w, const char *text, char **reterr) {
 static int install_again_check(void *world, char **reterr) {
         const Work *w = world;
 
-        if (txn_recall(w->transaction, INSTALLER_COMPLETE))
+        if (NOTES(w, install_notes).complete)
                 return skip_step(reterr, "it has finished");
-        return w->installer_cancel_fd >= 0 && !program_is_canceled(w) ? 1 : left(w, -ECANCELED, reterr);
+        return w->stop_fd >= 0 && !program_is_canceled(w) ? 1 : left(w, -ECANCELED, reterr);
 }
 
 static int install_again_apply(void *world, char **reterr) {
@@ -405,7 +429,7 @@ static int install_again_apply(void *world, char **reterr) {
                                reterr, r,
                                "the nodes are members, and the installer's last run failed. When that is fixed, run "
                                "\"dhetcd install --installer-dir='%s'\"",
-                               w->request->install.dir)
+                               installer_dir(w))
                      : r;
 }
 
@@ -416,3 +440,12 @@ const Step step_install_again = {
         .apply = install_again_apply,
         .abandon = abandon,
 };
+
+void install_describe_aftermath(Work *w, Aftermath *aftermath) {
+        bool complete = NOTES(w, install_notes).complete, back = txn_is_back(w->transaction);
+
+        aftermath->installer_dir = installer_dir(w);
+        aftermath->installer_ran = complete && !back;
+        aftermath->installer_awaits_nodes = expects_setup_check(w) && !complete && !back;
+        aftermath->edited_cnf = w->request->kind->adds && work_was_begun(w, &step_install, 0);
+}

@@ -1,39 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "deephaven/installer-output.h"
-#include "engine/work.h"
+/* The vendor's installer, also for a kind that runs it before and after other steps. */
 
-/* One program of the installer, as the owner of its folder. Nobody here knows what it does: it changes this host and
- * others, by ssh and sudo, and so runs in no sandbox. It ends with its worker. */
-typedef struct Program {
-        const char *name; /* of its unit, and in messages: one of program_names */
-        const char *user, *dir;
-        uid_t uid; /* of that user */
-        const char *const *argv;
-        uint64_t deadline; /* CLOCK_BOOTTIME, microseconds; then it is ended */
-} Program;
+#include "engine/left-to-do.h"
 
-#define PROGRAM_CNF "cluster-cnf"
-#define PROGRAM_JAR "installer-jar"
-#define PROGRAM_SCRIPT "master-install"
+extern const Step step_install, step_install_again;
 
-/* Runs the program to its end, sending each line to the journal and to `output`. Returns -EREMOTEIO if it failed,
- * -ECANCELED, or -ETIME if it timed out and was stopped; other errors mean that it was not run. */
-int program_run(Work *w, const Program *p, InstallerOutput *output, char **reterr) _must_check_;
-
-/* Ends a job whose nodes another host has made members, or found to be: as succeeded, but for one whose last run of the
- * installer is missing. Returns the state. */
-int install_end_elsewhere(Work *w, const char *text, char **reterr) _must_check_;
-
-#define INSTALLER_COMPLETE "installer-complete" /* a note in the log: the installer has run to its end */
-
-static inline bool install_is_complete(const Work *w) {
-        return txn_recall(w->transaction, INSTALLER_COMPLETE);
-}
-
-/* Whether somebody wants the job to end. The end of its window is for the nodes, and cuts no installer short. */
-bool program_is_canceled(const Work *w);
-
-/* Ends what a worker that has died has left running. */
-int program_stop_all(Work *w, char **reterr) _must_check_;
+/* For Plan.describe_aftermath and Plan.missing_after_takeover. */
+void install_describe_aftermath(Work *w, Aftermath *aftermath);
+char *install_again_missing(Work *w);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/cleanup.h"
-#include "engine/steps/steps.h"
+#include "install.h"
 
 static const Step *const steps[] = { &step_install };
 
-const Plan plan_install = { steps, ELEMENTSOF(steps) };
+const Plan plan_install = { PLAN_STEPS(steps), .describe_aftermath = install_describe_aftermath };

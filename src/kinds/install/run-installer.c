@@ -4,8 +4,6 @@
  * ended. It also has a terminal, as when an operator runs it, since sudo may require one. Nobody types there: whatever
  * asks a question reads the end of the file. */
 
-#include "install.h"
-
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/signalfd.h>
@@ -16,6 +14,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "run-installer.h"
 #include "systemd/unit-failure.h"
 #include "systemd/unit-io.h"
 #include "systemd/unit-properties.h"
@@ -142,7 +141,7 @@ static int open_terminal(Run *r, uid_t uid, sd_event *event) {
 bool program_is_canceled(const Work *w) {
         struct signalfd_siginfo si;
 
-        return read(w->installer_cancel_fd, &si, sizeof(si)) == (ssize_t) sizeof(si) && si.ssi_code != SI_TIMER;
+        return read(w->stop_fd, &si, sizeof(si)) == (ssize_t) sizeof(si) && si.ssi_code != SI_TIMER;
 }
 
 static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *userdata) {
@@ -210,8 +209,8 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
         k = sd_event_add_io(event, NULL, r->pipe.fd, EPOLLIN, on_output, &r->pipe);
         if (k < 0)
                 return k;
-        if (r->w->installer_cancel_fd >= 0) {
-                k = sd_event_add_io(event, NULL, r->w->installer_cancel_fd, EPOLLIN, on_cancel, r);
+        if (r->w->stop_fd >= 0) {
+                k = sd_event_add_io(event, NULL, r->w->stop_fd, EPOLLIN, on_cancel, r);
                 if (k < 0)
                         return k;
         }

@@ -6,13 +6,10 @@
 
 #include "basic/error.h"
 #include "engine/forecast.h"
-#include "engine/steps/steps.h"
-#include "kinds/plans.h"
+#include "engine/notes.h"
+#include "kinds/add/add.h"
 #include "problems.h"
-
-/* Notes in the log. */
-#define MEASURED "measured" /* { STEP: microseconds } */
-#define RATE "link-rate"
+#include "state.h"
 
 #define MIB (1024.0 * 1024.0)
 
@@ -22,30 +19,11 @@ typedef struct Estimate {
 } Estimate;
 
 int estimate_note_step(Work *w, char **reterr) {
-        json_t *measured = json_deep_copy(txn_recall(w->transaction, MEASURED)) ?: json_object();
+        _cleanup_json_ json_t *measured = json_deep_copy(NOTES(w, rehearse_notes).measured) ?: json_object();
 
         (void) json_object_set_new(measured, w->step->name,
                                    json_integer((json_int_t) (now_boot() - w->reporter.step_begun)));
-        return txn_remember(w->transaction, MEASURED, measured, reterr);
-}
-
-int estimate_note_rate(Work *w, uint64_t rate, char **reterr) {
-        return txn_remember(w->transaction, RATE, json_integer((json_int_t) rate), reterr);
-}
-
-/* The steps of a plan foresee themselves among the steps of the job, so those of an addition stand in for a moment. */
-static json_t *forecast_addition(Work *w) {
-        _cleanup_(step_list_done) StepList addition = {};
-        StepList own = w->steps;
-        json_t *forecast;
-
-        if (plan_expand(&plan_add, strv_length(w->request->nodes), &addition) < 0)
-                return NULL;
-
-        w->steps = addition;
-        forecast = forecast_job(w);
-        w->steps = own;
-        return forecast;
+        return NOTE(w, rehearse_notes, measured, measured, reterr);
 }
 
 /* The rehearsal has one step "start" for all nodes. */
@@ -53,34 +31,34 @@ static const char *measured_as(const char *step) {
         return strncmp(step, "start-", strlen("start-")) == 0 ? "start" : step;
 }
 
-static void add_step(const Work *w, const json_t *step, bool restarts, Estimate *e) {
-        const char *name = json_get_string(step, "step");
-        json_int_t measured = json_get_integer(txn_recall(w->transaction, MEASURED), measured_as(name), -1);
-        size_t restarted = json_array_size(json_object_get(step, "restarts"));
-        bool perhaps = json_is_true(json_object_get(step, "perhaps"));
+static void add_step(const Work *w, const ForecastStep *step, bool restarts, Estimate *e) {
+        const char *name = step->step;
+        json_int_t measured = json_get_integer(NOTES(w, rehearse_notes).measured, measured_as(name), -1);
+        size_t restarted = strv_length(step->restarts);
+        bool perhaps = step->perhaps;
 
-        if (json_is_true(json_object_get(step, "skipped")) || (perhaps && !restarts))
+        if (step->skipped || (perhaps && !restarts))
                 return;
 
         if (measured >= 0)
                 e->usec += (uint64_t) measured;
         else
-                e->usec += (uint64_t) json_get_integer(step, "seconds", 0) * USEC_PER_SEC;
+                e->usec += step->seconds * USEC_PER_SEC;
         if (perhaps)
                 e->usec += restarted * FORECAST_RESTART_SECONDS * USEC_PER_SEC;
-        e->outage_usec += (uint64_t) json_get_integer(step, "outage_seconds", 0) * USEC_PER_SEC;
+        e->outage_usec += step->outage_seconds * USEC_PER_SEC;
         e->restarts += restarted;
 }
 
 /* Returns how long one new node needs for etcd's data; 0 if the speed is not known. */
 static uint64_t transfer_usec(const Work *w) {
-        double rate = (double) json_integer_value(txn_recall(w->transaction, RATE));
+        double rate = (double) NOTES(w, rehearse_notes).link_rate;
 
         return rate > 0 ? (uint64_t) ((double) w->db_size / rate * (double) USEC_PER_SEC) + 1 : 0;
 }
 
 int estimate_check_transfer(Work *w, char **reterr) {
-        double rate = (double) json_integer_value(txn_recall(w->transaction, RATE)), size = (double) w->db_size;
+        double rate = (double) NOTES(w, rehearse_notes).link_rate, size = (double) w->db_size;
         uint64_t usec = transfer_usec(w);
         _cleanup_free_ char *text = NULL;
         char span[32];
@@ -115,17 +93,25 @@ static char *describe_outage(const Estimate *e) {
 }
 
 int estimate_report(Work *w, bool restarts, char **reterr) {
-        _cleanup_json_ json_t *forecast = forecast_addition(w);
+        _cleanup_(step_list_done) StepList addition = {};
+        _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_free_ char *outage = NULL, *nodes = strv_join(w->request->nodes, ", ");
         Estimate e = {};
         char span[32];
-        json_t *step;
-        size_t i;
+        int r;
 
-        if (!forecast || !nodes)
+        if (!nodes)
                 return -ENOMEM;
 
-        json_array_foreach (json_object_get(forecast, "steps"), i, step)
+        r = plan_expand(&plan_add, strv_length(w->request->nodes), &addition);
+        if (r < 0)
+                return r;
+
+        r = forecast_job(w, &addition, &forecast);
+        if (r < 0)
+                return r;
+
+        FOREACH_ITEM (step, &forecast, steps)
                 add_step(w, step, restarts, &e);
         e.usec += transfer_usec(w) * strv_length(w->request->nodes);
 
@@ -134,9 +120,8 @@ int estimate_report(Work *w, bool restarts, char **reterr) {
                 return -ENOMEM;
 
         span_to_string((e.usec / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
-        return txn_remember(w->transaction, "summary",
-                            json_sprintf("the addition of %s is expected to succeed in about %s, %s. Every host is as "
-                                         "it was before the rehearsal",
-                                         nodes, span, outage),
-                            reterr);
+        return note_summary(w, reterr,
+                            "the addition of %s is expected to succeed in about %s, %s. Every host is as "
+                            "it was before the rehearsal",
+                            nodes, span, outage);
 }

@@ -8,9 +8,6 @@
 /* Records how long the present step has taken until now. */
 int estimate_note_step(Work *w, char **reterr) _must_check_;
 
-/* Records how fast the leader's host sends to the slowest of the new nodes, in bytes a second. */
-int estimate_note_rate(Work *w, uint64_t rate, char **reterr) _must_check_;
-
 /* Logs how long the data would take, and adds a problem if the addition would time out. */
 int estimate_check_transfer(Work *w, char **reterr) _must_check_;
 

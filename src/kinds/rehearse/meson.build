@@ -5,4 +5,5 @@ kind_sources += files(
   'plan.c',
   'problems.c',
   'scratch.c',
+  'state.c',
 )

@@ -8,19 +8,18 @@
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
+#include "engine/notes.h"
 #include "engine/recover/undo-job.h"
-#include "engine/steps/steps.h"
 #include "estimate.h"
-#include "kinds/add/preflight.h"
-#include "kinds/add/trust-new-ca.h"
+#include "kinds/add/add.h"
 #include "problems.h"
 #include "scratch.h"
+#include "state.h"
 
-#define CLIENT_PORT "scratch-port"      /* a note in the log */
-#define GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
+#define SCRATCH_GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
 
 static uint16_t scratch_port(const Work *w) {
-        return (uint16_t) json_integer_value(txn_recall(w->transaction, CLIENT_PORT));
+        return (uint16_t) NOTES(w, rehearse_notes).client_port;
 }
 
 static int end_trial(Work *w, Trial trial, int result, char **reterr) {
@@ -50,46 +49,56 @@ static int choose_port(Work *w, View *v, char **reterr) {
         uint16_t port = scratch_choose_port(w, v);
         int r;
 
-        r = txn_remember(w->transaction, CLIENT_PORT, json_integer(port), reterr);
+        r = NOTE(w, rehearse_notes, client_port, port, reterr);
         if (r < 0 || port == DH_ETCD_CLIENT_PORT)
                 return r;
 
         work_progress(w, "the scratch cluster will serve on port %u, where no client looks for etcd", port);
-        return preflight_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
+        r = view_gather_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
+        if (r < 0)
+                return r;
+
+        return preflight_survey_again(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
 }
 
-static int try_preflight(Work *w, char **reterr) {
+static int collect_problems(Work *w, Examined *x, char **reterr) {
+        View *v = &x->view;
         _cleanup_(findings_done) Findings findings = {};
-        _cleanup_(view_done) View v = {};
         int r;
 
-        r = preflight_gather_all(w, &v, reterr);
-        if (r < 0 || w->present)
-                return r;
-
-        r = estimate_note_rate(w, slowest_link(&v), reterr);
+        r = preflight_survey_again(w, w->plan->examination->survey, v);
         if (r < 0)
                 return r;
 
-        r = choose_port(w, &v, reterr);
+        r = NOTE(w, rehearse_notes, link_rate, slowest_link(v), reterr);
         if (r < 0)
                 return r;
 
-        r = checks_run(&v, MOMENT_PREFLIGHT, /* baseline= */ NULL, &findings);
+        r = choose_port(w, v, reterr);
         if (r < 0)
                 return r;
 
-        r = problems_add_findings(w, &v, &findings, MOMENT_PREFLIGHT, reterr);
+        r = checks_run(v, MOMENT_PREFLIGHT, /* baseline= */ NULL, &findings);
         if (r < 0)
                 return r;
 
-        json_decref(w->roster.baseline);
         w->roster.baseline = TAKE_PTR(findings.baseline);
-        return work_save_plan(w, reterr);
+        return problems_add_findings(w, v, &findings, MOMENT_PREFLIGHT, reterr);
 }
 
+static const Examination examination = {
+        .moment = MOMENT_PREFLIGHT,
+        .flags = EXAMINE_REPEATABLE | EXAMINE_NO_KEY | EXAMINE_ALL_FINDINGS,
+        .detail = DETAIL_ADMIN,
+        .survey = SURVEY_NEW_NODES | SURVEY_LINK_SPEED,
+        .choose_hosts = preflight_choose_hosts,
+        .check_members = preflight_check_members,
+        .check_hosts = preflight_check_hosts,
+        .judge = collect_problems,
+};
+
 static int preflight_apply(void *world, char **reterr) {
-        return end_trial(world, TRIAL_PREFLIGHT, try_preflight(world, reterr), reterr);
+        return end_trial(world, TRIAL_PREFLIGHT, examine_apply(world, reterr), reterr);
 }
 
 /* ---- the vendor's scripts ---- */
@@ -163,7 +172,7 @@ static void log_untried(Work *w, const View *v) {
 }
 
 static int check_gate(Work *w, const ViewScratch *scratch, char **reterr) {
-        uint64_t deadline = now_boot() + GATE_TIMEOUT;
+        uint64_t deadline = now_boot() + SCRATCH_GATE_TIMEOUT;
 
         for (;;) {
                 _cleanup_(findings_done) Findings findings = {};
@@ -237,12 +246,10 @@ static int roll_back_apply(void *world, char **reterr) {
         return undo_hosts(world, reterr);
 }
 
-#define ALL_HOSTS (CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW)
-
 static const Step step_rehearse_preflight = {
         .name = "preflight",
         .title = "Checking the cluster and every host",
-        .asks = ALL_HOSTS,
+        .asks = CHANGES_ALL,
         .refuses = true,
         .apply = preflight_apply,
 };
@@ -259,7 +266,7 @@ static const Step step_rehearse_unpack = {
         .name = "unpack",
         .title = "Unpacking the package on the new nodes, without replacing their client folders",
         .changes = CHANGES_NEW,
-        .asks = ALL_HOSTS,
+        .asks = CHANGES_ALL,
         .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
         .apply = unpack_apply,
 };
@@ -293,20 +300,28 @@ static const Step step_rehearse_start = {
 static const Step step_rehearse_gate = {
         .name = "gate",
         .title = "Checking clients, peers and settings as the addition would leave them",
-        .asks = ALL_HOSTS,
+        .asks = CHANGES_ALL,
         .apply = gate_apply,
 };
 
 static const Step step_rehearse_roll_back = {
         .name = "roll-back",
         .title = "Restoring and unlocking every host",
-        .asks = ALL_HOSTS,
+        .asks = CHANGES_ALL,
         .apply = roll_back_apply,
 };
 
-static const Step *const rehearse[] = { &step_rehearse_preflight, &step_lock,
-                                        &step_rehearse_generate,  &step_rehearse_unpack,
-                                        &step_rehearse_configure, &step_rehearse_start,
-                                        &step_rehearse_gate,      &step_rehearse_roll_back };
+/* clang-format off */
+static const Step *const steps[] = {
+        &step_rehearse_preflight,
+        STEP_LOCK(.name = "lock"),
+        &step_rehearse_generate,
+        &step_rehearse_unpack,
+        &step_rehearse_configure,
+        &step_rehearse_start,
+        &step_rehearse_gate,
+        &step_rehearse_roll_back,
+};
+/* clang-format on */
 
-const Plan plan_rehearse = { .steps = rehearse, .n = ELEMENTSOF(rehearse) };
+const Plan plan_rehearse = { PLAN_STEPS(steps), .examination = &examination, .is_refusal = problems_refuse_addition };

@@ -5,9 +5,8 @@
 #include <assert.h>
 
 #include "basic/error.h"
-
-/* A note in the log: [ { "text", "preflight": b, "prevents": the first Trial that cannot be made because of it } ] */
-#define PROBLEMS "problems"
+#include "engine/notes.h"
+#include "state.h"
 
 static const char *const trial_names[_TRIAL_END] = {
         [TRIAL_PREFLIGHT] = "the rest of the preflight",
@@ -46,24 +45,17 @@ static Trial prevented_by(const Finding *f) {
         return _TRIAL_END;
 }
 
-static const json_t *problems_of(const Work *w) {
-        return txn_recall(w->transaction, PROBLEMS);
-}
-
 static int add_problem(Work *w, const char *host, const char *text, bool preflight, Trial prevents, char **reterr) {
-        _cleanup_json_ json_t *problems = NULL;
+        const RehearseNotes notes = NOTES(w, rehearse_notes);
+        const Problem problem = { text, preflight, prevents };
 
-        if (json_find(problems_of(w), "text", text))
-                return 0;
-
-        problems = json_deep_copy(problems_of(w)) ?: json_array();
-        if (json_array_append_new(problems, json_pack("{ss sb si}", "text", text, "preflight", (int) preflight,
-                                                      "prevents", (int) prevents)) < 0)
-                return -ENOMEM;
+        FOREACH_ITEM (known, &notes, problems)
+                if (streq(known->text, text))
+                        return 0;
 
         work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Problem %zu: %s",
-                   json_array_size(problems), text);
-        return txn_remember(w->transaction, PROBLEMS, TAKE_PTR(problems), reterr);
+                   notes.n_problems + 1, text);
+        return NOTE_APPEND(w, rehearse_notes, problems, &problem, reterr);
 }
 
 int problems_add(Work *w, const char *text, char **reterr) {
@@ -116,30 +108,29 @@ void problems_log_untried(Work *w, const char *what) {
 }
 
 static bool is_prevented(const Work *w, Trial trial) {
-        const json_t *problems = problems_of(w);
+        const RehearseNotes notes = NOTES(w, rehearse_notes);
 
-        for (size_t i = 0; i < json_array_size(problems); i++)
-                if (json_get_integer(json_array_get(problems, i), "prevents", _TRIAL_END) <= trial)
+        FOREACH_ITEM (problem, &notes, problems)
+                if (problem->prevents <= trial)
                         return true;
         return false;
 }
 
 static int summarize(Work *w, Trial first_untried, char **reterr) {
-        const json_t *problems = problems_of(w);
-        const char *first = json_get_string(json_array_get(problems, 0), "text");
-        size_t n = json_array_size(problems);
+        const RehearseNotes notes = NOTES(w, rehearse_notes);
+        size_t n = notes.n_problems;
 
         assert(n > 0);
 
         for (Trial trial = first_untried; trial < _TRIAL_END; trial++)
                 problems_log_untried(w, trial_names[trial]);
         if (n == 1)
-                return fail(reterr, -EUCLEAN, "the addition would fail: %s", first);
+                return fail(reterr, -EUCLEAN, "the addition would fail: %s", notes.problems[0].text);
 
         return fail(reterr, -EUCLEAN,
                     "the addition would fail with %zu problems; \"journalctl -p err DHETCD_JOB=%s\" lists them. The "
                     "first: %s",
-                    n, w->job, first);
+                    n, w->job, notes.problems[0].text);
 }
 
 int problems_end_trial(Work *w, Trial trial, int result, char **reterr) {
@@ -164,5 +155,7 @@ int problems_end_trial(Work *w, Trial trial, int result, char **reterr) {
 }
 
 bool problems_refuse_addition(const Work *w) {
-        return json_is_true(json_object_get(json_array_get(problems_of(w), 0), "preflight"));
+        const RehearseNotes notes = NOTES(w, rehearse_notes);
+
+        return notes.n_problems > 0 && notes.problems[0].preflight;
 }

@@ -30,7 +30,7 @@ bool problems_would_grow(const Findings *findings, Moment moment);
  * begin; after the last one, if there is any problem. */
 int problems_end_trial(Work *w, Trial trial, int result, char **reterr) _must_check_;
 
-/* Returns whether the preflight of an addition would refuse it. False for other jobs. */
+/* Returns whether the preflight of an addition would refuse it. */
 bool problems_refuse_addition(const Work *w);
 
 /* Logs something that the rehearsal could not try. */

@@ -10,10 +10,10 @@
 #include "basic/error.h"
 #include "deephaven/clients/membership.h"
 #include "disk/data-directory.h"
+#include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/retry.h"
-#include "kinds/add/start.h"
-#include "kinds/install/cnf-status.h"
+#include "kinds/add/add.h"
 
 /* ---- the client port ---- */
 
@@ -43,7 +43,7 @@ static bool clients_know_only_members(const View *v, const ViewHost *h) {
 }
 
 /* Processes that are running may still list a former member, whatever their files say. */
-static bool may_have_been_member(const Host *node) {
+static bool may_have_been_member(const Work *w, const Host *node) {
         const char *name;
         json_t *place;
 
@@ -51,7 +51,7 @@ static bool may_have_been_member(const Host *node) {
                 if (streq(host_facts_directory(&node->facts, name).state, "in-use"))
                         return true;
 
-        return node->facts.has_config || address_was_member(node->address);
+        return node->facts.has_config || address_was_member(w, node->address);
 }
 
 /* Nobody has seen the client folders of the installation's other hosts. */
@@ -91,7 +91,7 @@ uint16_t scratch_choose_port(const Work *w, const View *v) {
                         return other_client_port(w);
 
         FOREACH_HOST (node, w, HOSTS_NEW)
-                if (may_have_been_member(node))
+                if (may_have_been_member(w, node))
                         return other_client_port(w);
 
         return job_has_all_hosts(w) ? DH_ETCD_CLIENT_PORT : other_client_port(w);

@@ -6,12 +6,11 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"
+#include "engine/member-stop.h"
 #include "engine/recover/lost-host.h"
-#include "engine/recover/undo-job.h"
-#include "engine/steps/steps.h"
 #include "engine/steps/verify.h"
-#include "kinds/plans.h"
 #include "remove.h"
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */
@@ -25,7 +24,7 @@ static int remove_member_apply(void *world, char **reterr) {
         int r = remove_check_quorum(w, reterr);
 
         if (r >= 0)
-                r = undo_remove_node(w, work_old_member(w), /* insist= */ true, reterr);
+                r = cluster_remove_member(w, work_old_member(w), /* insist= */ true, reterr);
         return r < 0 ? r : forget_member(w, reterr);
 }
 
@@ -48,7 +47,7 @@ static int remove_member_happened(void *world, char **reterr) {
 static int remove_member_check(void *world, char **reterr) {
         Work *w = world;
 
-        return w->request->kind == &kind_remove || host_is_member(work_old_member(w))
+        return !w->request->kind->adds || host_is_member(work_old_member(w))
                        ? 1
                        : skip_step(reterr, "the member was already removed");
 }
@@ -68,30 +67,12 @@ static bool is_target(const Work *w, const Host *h) {
         return host_leaves(h);
 }
 
-/* It has left already: that its data stay where they are is no reason to stop here. */
-int remove_stop_host(Work *w, Host *h, char **reterr) {
-        const char *step = step_remove_stop.name;
-        _cleanup_free_ char *why = NULL;
-        int r = host_unit_verb(h->client, w->job, step, "stop", w->config->step_timeout_usec, reterr);
-
-        if (r >= 0)
-                r = host_unit_verb(h->client, w->job, step, "disable", CALL_TIMEOUT, reterr);
-        if (r < 0)
-                return r;
-        r = host_prepare_data_directory(h->client, w->job, step, &(PrepareDataDirectoryRequest){ .move_aside = true },
-                                        CALL_TIMEOUT, &why);
-        if (r < 0)
-                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "%s: etcd's data was not moved aside: %s",
-                           h->address, error_text(why, r));
-        return 0;
-}
-
 static int remove_stop_apply(void *world, char **reterr) {
         Work *w = world;
         Host *target = work_old_member(w);
 
         return host_is_lost(target) ? lost_host_leave_out(w, target, NULL, reterr)
-                                    : on_hosts(w, is_target, remove_stop_host, reterr);
+                                    : on_hosts(w, is_target, member_retire, reterr);
 }
 
 static int remove_stop_check(void *world, char **reterr) {
@@ -99,13 +80,11 @@ static int remove_stop_check(void *world, char **reterr) {
 
         if (work_replaces_in_place(w))
                 return skip_step(reterr, "the new node is on the same host");
-        return w->request->kind == &kind_replace && host_is_lost(work_old_member(w))
-                       ? skip_step(reterr, "the member is dead")
-                       : 1;
+        return w->request->kind->adds && host_is_lost(work_old_member(w)) ? skip_step(reterr, "the member is dead") : 1;
 }
 
 const Step step_remove_stop = {
-        .name = "remove-stop",
+        .name = "remove-stop", /* MEMBER_RETIRE_STEP */
         .title = "Stopping the removed member's etcd, and moving its data aside",
         .check = remove_stop_check,
         .apply = remove_stop_apply,
@@ -114,8 +93,7 @@ const Step step_remove_stop = {
 /* ---- the others ---- */
 
 /* No more than what was asked of them before: one that was not healthy then holds up nothing now. */
-static int remove_verify_apply(void *world, char **reterr) {
-        Work *w = world;
+static int check_is_gone(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 
@@ -125,11 +103,7 @@ static int remove_verify_apply(void *world, char **reterr) {
         if (etcd_members_find_id(members, work_old_member(w)->member_id))
                 return fail(reterr, -EUCLEAN, "%s is a member again", w->request->old);
 
-        return verify_outcome(w, MOMENT_SHRUNK, reterr);
+        return 0;
 }
 
-const Step step_remove_verify = {
-        .name = "remove-verify",
-        .title = "Verifying that the cluster is healthy without the member",
-        .apply = remove_verify_apply,
-};
+const Verification remove_verification = { .moment = MOMENT_SHRUNK, .before = check_is_gone };

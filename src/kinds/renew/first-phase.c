@@ -4,47 +4,38 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/json-file.h"
 #include "deephaven/package.h"
+#include "engine/notes.h"
 #include "renew.h"
 
 #define FIRST_PHASE_PACKAGE DHETCD_STATE_DIR "/renewal.tgz"
 
-static json_t *member_list(const Work *w) {
-        json_t *list = json_array();
-
-        FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                (void) json_array_append_new(list, json_string(h->address));
-        return list;
-}
-
-int first_phase_find(const Work *w, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *record = NULL, *members = member_list(w);
+int first_phase_find(const Work *w, FirstPhase *ret, char **reterr) {
+        size_t i = 0;
         int r;
 
-        if (path_exists(FIRST_PHASE_RECORD) == 0)
+        r = first_phase_load(FIRST_PHASE_RECORD, ret, reterr);
+        if (r == -ENOENT)
                 return 0;
-
-        r = json_file_read(FIRST_PHASE_RECORD, &record, reterr);
         if (r < 0)
                 return r;
-        if (!streq(json_get_string(record, "cluster_id"), w->roster.cluster_id) ||
-            !json_equal(json_object_get(record, "members"), members))
-                return 0;
 
-        *ret = TAKE_PTR(record);
+        if (!streq(ret->cluster_id, w->roster.cluster_id) || strv_length(ret->members) != work_members(w))
+                return 0;
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (!streq(ret->members[i++], h->address))
+                        return 0;
         return 1;
 }
 
 int first_phase_keep(const Work *w, char **reterr) {
         _cleanup_free_ char *package = work_package_path(w);
-        _cleanup_json_ json_t *record =
-                json_pack("{ss sb ss so}", "job", w->job, "force", (int) renewal_noted(w, RENEWAL_FORCED), "cluster_id",
-                          w->roster.cluster_id, "members", member_list(w));
+        _cleanup_strv_ char **members = NULL;
         int r;
 
-        if (!record)
-                return -ENOMEM;
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (strv_append(&members, h->address) < 0)
+                        return -ENOMEM;
 
         r = first_phase_forget(reterr);
         if (r < 0)
@@ -54,7 +45,13 @@ int first_phase_keep(const Work *w, char **reterr) {
         if (r < 0)
                 return r;
 
-        return json_file_write(FIRST_PHASE_RECORD, record, reterr);
+        const FirstPhase record = {
+                .job = w->job,
+                .force = NOTES(w, renew_notes).forced,
+                .cluster_id = w->roster.cluster_id,
+                .members = members,
+        };
+        return first_phase_save(FIRST_PHASE_RECORD, &record, reterr);
 }
 
 int first_phase_take(const Work *w, char **reterr) {

@@ -2,7 +2,9 @@
 
 /* The clients that a renewal does not reach: those on other hosts, and processes that have read their files already. */
 
-#include "kinds/install/cnf-status.h"
+#include "engine/cnf-status.h"
+#include "engine/left-to-do.h"
+#include "engine/notes.h"
 #include "renew.h"
 
 #define UNPACK "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
@@ -33,63 +35,52 @@ int outside_hosts(const Work *w, char **ret) {
         return names && !*ret ? -ENOMEM : 0;
 }
 
-/* Takes the text. */
-static void add_task(json_t *left, const char *id, char *text, const char *command) {
-        (void) json_array_append_new(left, json_pack("{ss ss ss?}", "id", id, "text", text, "command", command));
-        free(text);
-}
-
 static bool members_verify_clients(const Work *w) {
-        const char *address;
-        json_t *tls;
+        _cleanup_(pool_freep) Pool *pool = NULL;
 
-        json_object_foreach ((json_t *) txn_recall(w->transaction, RENEWAL_TLS), address, tls)
-                if (json_get_string(json_object_get(tls, "client"), "trust"))
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const TlsFacts *tls = renewed_tls(w, h->address, &pool);
+
+                if (tls && tls->client.trust)
                         return true;
+        }
         return false;
 }
 
-static void list_tasks(const Work *w, const char *outside, json_t *left) {
-        bool pauses = renewal_noted(w, RENEWAL_PAUSES);
-        bool new_ca = renewal_noted(w, RENEWAL_NEW_CA) || w->taken_over_from; /* a takeover lacks the notes */
-        bool learns = new_ca && (pauses || !w->request->resumes);
+static void list_tasks(const Work *w, const char *outside, Tasks *left) {
+        bool pauses = NOTES(w, renew_notes).pauses;
+        bool new_ca = NOTES(w, renew_notes).new_ca || w->taken_over_from; /* a takeover lacks the notes */
+        bool learns = new_ca && (pauses || !OPTIONS(w, renew_options).resumes);
         bool certificates = members_verify_clients(w);
 
-        if (outside && (learns || (certificates && !w->request->resumes)))
-                add_task(left, "clients",
-                         format("The clients on %s %s. Copy this host's " DH_PACKAGE
-                                " to the same path on each of them, and run there",
-                                outside,
-                                learns && !pauses ? "cannot connect until they have the new files"
-                                                  : "need the new files"),
-                         UNPACK);
+        if (outside && (learns || (certificates && !OPTIONS(w, renew_options).resumes)))
+                tasks_add(left, "clients",
+                          format("The clients on %s %s. Copy this host's " DH_PACKAGE
+                                 " to the same path on each of them, and run there",
+                                 outside,
+                                 learns && !pauses ? "cannot connect until they have the new files"
+                                                   : "need the new files"),
+                          strdup(UNPACK));
         if (learns || certificates)
-                add_task(left, "restart",
-                         strdup("Restart the Deephaven processes on all hosts, because a running process may know only "
-                                "the old certificates and be unable to reconnect"),
-                         NULL);
+                tasks_add(
+                        left, "restart",
+                        strdup("Restart the Deephaven processes on all hosts, because a running process may know only "
+                               "the old certificates and be unable to reconnect"),
+                        NULL);
         if (pauses)
-                add_task(left, "renew", strdup("Then give the members their new certificates, on this host"),
-                         "dhetcd renew --continue");
+                tasks_add(left, "renew", strdup("Then give the members their new certificates, on this host"),
+                          strdup("dhetcd renew --continue"));
 }
 
 int outside_clients_advise(Work *w, char **reterr) {
-        _cleanup_json_ json_t *left = json_array();
+        _cleanup_(tasks_done) Tasks left = {};
         _cleanup_free_ char *outside = NULL;
-        json_t *task;
-        size_t i;
         int r;
 
         r = outside_hosts(w, &outside);
         if (r < 0)
                 return r;
 
-        list_tasks(w, outside, left);
-        json_array_foreach (left, i, task) {
-                const char *command = json_get_string(task, "command");
-
-                log_event(EVENT_LEFT_TO_DO, LOG_NOTICE, &(EventContext){ .job = w->job }, "Left to do: %s%s%s",
-                          json_get_string(task, "text"), command ? ": " : "", command ?: "");
-        }
-        return txn_remember(w->transaction, "left", TAKE_PTR(left), reterr);
+        list_tasks(w, outside, &left);
+        return tasks_report(w, &left, reterr);
 }

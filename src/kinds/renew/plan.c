@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "engine/steps/all-members.h"
-#include "engine/steps/steps.h"
 #include "renew.h"
 
 /* clang-format off */
 static const Step *const steps[] = {
-        &step_renew_probe,    /* nothing is changed */
-        &step_lock_members,
+        STEP_EXAMINE(.name = "renew-probe", .title = "Checking the members, their certificates and their clients"),
+        STEP_LOCK(.name = "lock"),
         &step_renew_generate, /* the vendor's package, on copies */
         &step_renew_prepare,  /* each host unpacks it on copies; what can be known is known now */
         &step_renew_backup,
@@ -18,9 +16,14 @@ static const Step *const steps[] = {
         &step_renew_restart,  /* only where the certificates had expired */
         &step_renew_finish,
         &step_renew_retire,
-        &step_verify_members,
+        STEP_VERIFY(.name = "verify", .title = "Verifying members, data and clients"),
         &step_unlock,
 };
 /* clang-format on */
 
-const Plan plan_renew = { .steps = steps, .n = ELEMENTSOF(steps), .finish_host = renewal_finish_host };
+const Plan plan_renew = {
+        PLAN_STEPS(steps),
+        .examination = &renew_examination,
+        .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
+        .finish_host = renewal_finish_host,
+};

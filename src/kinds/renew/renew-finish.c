@@ -8,7 +8,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/rolling-restart.h"
 #include "engine/gather.h"
-#include "engine/steps/all-members.h"
+#include "engine/notes.h"
 #include "engine/steps/nodes.h"
 #include "renew.h"
 
@@ -181,7 +181,7 @@ static int end_second_phase(Work *w, char **reterr) {
 
 static int finish_apply(void *world, char **reterr) {
         Work *w = world;
-        const char *pause = json_string_value(txn_recall(w->transaction, RENEWAL_PAUSES));
+        const char *pause = NOTES(w, renew_notes).pauses;
         int r;
 
         r = pause ? end_first_phase(w, pause, reterr) : end_second_phase(w, reterr);
@@ -202,9 +202,9 @@ const Step step_renew_finish = {
 static int retire_check(void *world, char **reterr) {
         const Work *w = world;
 
-        if (renewal_noted(w, RENEWAL_PAUSES))
+        if (NOTES(w, renew_notes).pauses)
                 return skip_step(reterr, "the members still have their old certificates");
-        if (renewal_noted(w, RENEWAL_FORCED))
+        if (NOTES(w, renew_notes).forced)
                 return skip_step(reterr, "with --force, the old CA may not be the generator's");
         return 1;
 }
@@ -234,7 +234,7 @@ static int retire_apply(void *world, char **reterr) {
 static void retire_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = w->request->force || (w->request->pauses && !w->request->resumes);
+        f->skipped = w->request->force || (OPTIONS(w, renew_options).pauses && !OPTIONS(w, renew_options).resumes);
         f->why = "a running etcd trusts it until its next restart; the CA of the client certificates is kept";
 }
 

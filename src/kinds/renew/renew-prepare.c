@@ -11,9 +11,10 @@
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
+#include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
 #include "engine/steps/steps.h"
-#include "kinds/add/unpack-package.h"
 #include "renew.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
@@ -22,7 +23,7 @@
 static int generate_check(void *world, char **reterr) {
         int r;
 
-        if (!renewal_noted(world, RENEWAL_RESUMED))
+        if (!NOTES(world, renew_notes).resumed)
                 return 1;
 
         r = first_phase_take(world, reterr);
@@ -40,7 +41,7 @@ static void generate_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
         step_generate.foresee(world, f);
-        if (w->request->resumes)
+        if (OPTIONS(w, renew_options).resumes)
                 *f = (StepForecast){ .skipped = true, .why = OF_FIRST_PHASE };
 }
 
@@ -149,7 +150,7 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
                 return 0;
         if (new->n == 0)
                 return fail(reterr, -EKEYREJECTED, "%s: the package has no %s certificate for it", h->address, port);
-        if (!renewal_noted(w, RENEWAL_FORCED) &&
+        if (!NOTES(w, renew_notes).forced &&
             X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
                 return fail(reterr, -EPERM,
                             "%s: its %s certificate was not issued by config_generator.sh: the issuer is '%s', and the "
@@ -241,28 +242,29 @@ static int check_members(Work *w, json_t *future, char **reterr) {
                 if (json_object_set_new(future, h->address, tls_facts_write(&tls)) < 0)
                         return -ENOMEM;
         }
-        return new_ca ? txn_remember(w->transaction, RENEWAL_NEW_CA, json_true(), reterr) : 0;
+        return new_ca ? NOTE(w, renew_notes, new_ca, true, reterr) : 0;
 }
 
 /* With expired certificates there is no first phase; the plan has named the clients that need new files. */
 static int decide_pause(Work *w, char **reterr) {
-        _cleanup_free_ char *outside = NULL;
+        _cleanup_free_ char *outside = NULL, *why = NULL;
         int r;
 
-        if (renewal_is_expired(w) || w->request->resumes)
+        if (renewal_is_expired(w) || OPTIONS(w, renew_options).resumes)
                 return 0;
-        if (w->request->pauses)
-                return txn_remember(w->transaction, RENEWAL_PAUSES, json_string("only the first phase was requested"),
-                                    reterr);
-        if (!renewal_noted(w, RENEWAL_NEW_CA))
+        if (OPTIONS(w, renew_options).pauses)
+                return NOTE(w, renew_notes, pauses, "only the first phase was requested", reterr);
+        if (!NOTES(w, renew_notes).new_ca)
                 return 0;
 
         r = outside_hosts(w, &outside);
         if (r < 0 || !outside)
                 return r;
 
-        return txn_remember(w->transaction, RENEWAL_PAUSES,
-                            json_sprintf("the clients on %s have to learn the new CA first", outside), reterr);
+        why = format("the clients on %s have to learn the new CA first", outside);
+        if (!why)
+                return -ENOMEM;
+        return NOTE(w, renew_notes, pauses, why, reterr);
 }
 
 static int try_trust(Work *w, Host *h, char **reterr) {
@@ -285,7 +287,7 @@ static int prepare_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = txn_remember(w->transaction, RENEWAL_TLS, TAKE_PTR(future), reterr);
+        r = NOTE(w, renew_notes, tls, future, reterr);
         if (r < 0)
                 return r;
 

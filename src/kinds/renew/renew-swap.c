@@ -7,13 +7,14 @@
 #include "basic/fs.h"
 #include "deephaven/authorities.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/retry.h"
-#include "kinds/add/gate.h"
+#include "engine/steps/gate.h"
 #include "renew.h"
 
 static int swap_check(void *world, char **reterr) {
         const Work *w = world;
-        const char *pause = json_string_value(txn_recall(w->transaction, RENEWAL_PAUSES));
+        const char *pause = NOTES(w, renew_notes).pauses;
 
         return pause ? skip_step(reterr, pause) : 1;
 }
@@ -33,12 +34,16 @@ static int swap_clients(Work *w, Host *h, char **reterr) {
 
 /* Returns the path of a file with the member's new certificate alone. Caller frees. */
 static int write_new_certificate(const Work *w, const Host *h, char **ret, char **reterr) {
-        const json_t *future = json_object_get(txn_recall(w->transaction, RENEWAL_TLS), h->address);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const TlsFacts *future = renewed_tls(w, h->address, &pool);
         _cleanup_free_ char *path = format("%s/renewed.pem", w->dir), *pem = NULL;
         _cleanup_certificates_ Certificates chain = {};
         int r;
 
-        r = certificates_parse(json_get_string(json_object_get(future, "client"), "chain"), &chain, reterr);
+        if (!future)
+                return -ENOMEM;
+
+        r = certificates_parse(future->client.chain, &chain, reterr);
         if (r < 0)
                 return r;
 
@@ -99,7 +104,7 @@ static int swap_and_check(Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = gate_pass_maintained(w, reterr);
+        r = gate_pass(w, MOMENT_MAINTAINED, /* survey= */ 0, reterr);
         if (r < 0)
                 return r;
 
@@ -126,7 +131,7 @@ static int members_apply(void *world, char **reterr) {
 static void swap_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = w->request->pauses && !w->request->resumes;
+        f->skipped = OPTIONS(w, renew_options).pauses && !OPTIONS(w, renew_options).resumes;
         if (f->skipped)
                 f->why = "only the first phase is requested";
 }
@@ -165,7 +170,7 @@ const Step step_renew_clients = {
 /* With expired certificates nothing can be tried before the restart, which ends the connections that hold the quorum
  * and so cannot be undone. */
 static int gate_apply(void *world, char **reterr) {
-        return renewal_is_expired(world) ? 0 : gate_pass_maintained(world, reterr);
+        return renewal_is_expired(world) ? 0 : gate_pass(world, MOMENT_MAINTAINED, /* survey= */ 0, reterr);
 }
 
 /* Only a host that has taken the job over lacks the log, and finds the decision in a plan. */

@@ -7,19 +7,10 @@
 #include "deephaven/tls/member-tls.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
+#include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
-#include "kinds/add/trust-new-ca.h"
 #include "renew.h"
-
-static const TlsFacts *future_of(const Work *w, const char *address, Pool **pool) {
-        const json_t *noted = json_object_get(txn_recall(w->transaction, RENEWAL_TLS), address);
-        TlsFacts tls = {};
-
-        if (record_read(tls_facts_type(), noted, pool, &tls, NULL) < 0)
-                return NULL;
-
-        return tls_facts_copy(&tls, pool);
-}
 
 static int add_lacking(const MemberTls *own, const MemberTls *future, Lacking *l) {
         const Certificates *peer = &future->peer.chain, *users = &future->client.trust;
@@ -57,7 +48,7 @@ static int find_lacking(const Work *w, const Host *h, Lacking *ret, char **reter
                 _cleanup_(member_tls_done) MemberTls future = {};
                 _cleanup_(pool_freep) Pool *pool = NULL;
 
-                r = member_tls_parse(future_of(w, other->address, &pool), &future, reterr);
+                r = member_tls_parse(renewed_tls(w, other->address, &pool), &future, reterr);
                 if (r < 0)
                         return r;
 
@@ -83,7 +74,7 @@ static int future_membership(const Work *w, MembershipRecord *ret) {
                 return r;
 
         FOREACH_ITEM (node, ret, members) {
-                node->tls = future_of(w, node->address, &ret->pool);
+                node->tls = renewed_tls(w, node->address, &ret->pool);
                 if (!node->tls)
                         return -ENOMEM;
         }
@@ -154,7 +145,7 @@ static int trust_prove(void *world, char **reterr) {
 static void trust_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        if (renewal_is_expired(w) || w->request->resumes)
+        if (renewal_is_expired(w) || OPTIONS(w, renew_options).resumes)
                 return;
 
         f->restarts = CHANGES_MEMBERS;

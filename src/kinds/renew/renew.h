@@ -6,21 +6,30 @@
  * certificates are restarted, every host gets the decision too, so that a takeover goes forward; see
  * tests/model/renew.pml. */
 
+#include "engine/notes.h"
+#include "engine/steps/skeleton.h"
 #include "engine/work.h"
 
-/* Notes in the job's log. */
-#define RENEWAL_EXPIRED "expired" /* true: the members are restarted together */
-#define RENEWAL_RESUMED "resumed" /* true: the package is that of an earlier job's first phase */
-#define RENEWAL_FORCED "forced"   /* true: --force was given, in this job or in its first phase */
-#define RENEWAL_TLS "renewed-tls" /* { ADDRESS: the fact "tls" that the member will have } */
-#define RENEWAL_PAUSES "pauses"   /* a sentence: why the job ends after its first phase */
-#define RENEWAL_NEW_CA "new-ca"   /* true: clients have to learn a CA */
+typedef struct RenewOptions {
+        bool pauses;  /* the job ends after the first phase */
+        bool resumes; /* it goes on after an earlier job's first phase */
+} RenewOptions;
+DECLARE_RECORD_PART(RenewOptions, renew_options);
 
-static inline bool renewal_noted(const Work *w, const char *note) {
-        return w->transaction && txn_recall(w->transaction, note);
-}
+typedef struct RenewNotes {
+        bool expired;       /* the members are restarted together */
+        bool resumed;       /* the package is that of an earlier job's first phase */
+        bool forced;        /* --force was given, in this job or in its first phase */
+        bool new_ca;        /* clients have to learn a CA */
+        const json_t *tls;  /* { ADDRESS: the fact "tls" that the member will have } */
+        const char *pauses; /* why the job ends after its first phase */
+} RenewNotes;
+DECLARE_RECORD_PART(RenewNotes, renew_notes);
 
-/* ---- renew-probe.c ---- */
+/* Returns the certificates that a member will have; NULL if they are not noted. */
+const TlsFacts *renewed_tls(const Work *w, const char *address, Pool **pool);
+
+/* ---- examine.c ---- */
 
 /* Returns when the first certificate of one port of the fact "tls" expires, or its CA; UINT64_MAX if it has none. */
 uint64_t port_expires(const PortFacts *port);
@@ -42,8 +51,17 @@ int outside_clients_advise(Work *w, char **reterr) _must_check_;
 
 #define FIRST_PHASE_RECORD DHETCD_STATE_DIR "/renewal.json"
 
-/* Returns 1 and { "job", "force" } of the first phase that was done for exactly these members, else 0. Caller frees. */
-int first_phase_find(const Work *w, json_t **ret, char **reterr) _must_check_;
+typedef struct FirstPhase {
+        Pool *pool;
+        const char *job;
+        bool force;
+        const char *cluster_id;
+        char *const *members; /* their addresses */
+} FirstPhase;
+DECLARE_RECORD(FirstPhase, first_phase);
+
+/* Returns 1 and the first phase that was done for exactly these members, else 0. */
+int first_phase_find(const Work *w, FirstPhase *ret, char **reterr) _must_check_;
 int first_phase_keep(const Work *w, char **reterr) _must_check_;
 int first_phase_take(const Work *w, char **reterr) _must_check_; /* as the job's package */
 int first_phase_forget(char **reterr) _must_check_;
@@ -58,6 +76,6 @@ int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) _must_check_
 /* Plan.finish_host. A host that has missed the last steps trusts the old CA too, which does no harm. */
 int renewal_finish_host(Work *w, Host *h, char **reterr) _must_check_;
 
-extern const Step step_renew_probe, step_renew_generate, step_renew_prepare, step_renew_backup, step_renew_trust,
-        step_renew_members, step_renew_clients, step_renew_gate, step_renew_restart, step_renew_finish,
-        step_renew_retire;
+extern const Examination renew_examination;
+extern const Step step_renew_generate, step_renew_prepare, step_renew_backup, step_renew_trust, step_renew_members,
+        step_renew_clients, step_renew_gate, step_renew_restart, step_renew_finish, step_renew_retire;

@@ -1,16 +1,24 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/cleanup.h"
-#include "engine/steps/steps.h"
+#include "repair.h"
 
+/* clang-format off */
 static const Step *const steps[] = {
-        &step_repair_probe,   /* what the doctor finds now, and of it what is safe to fix */
-        &step_repair_lock,    /* every host that takes part, also from a job that has ended; a first snapshot */
+        STEP_EXAMINE(.name = "repair-probe", .title = "Finding what can be fixed"),
+        STEP_LOCK(.name = "repair-lock"),
         &step_repair_config,  /* initial-cluster = the voters, state "new" */
         &step_repair_owner,   /* of data directories */
         &step_repair_verify,  /* runs the doctor again; a failure rolls back */
         &step_repair_learner, /* the point of no return: a learner that is removed has no way back */
         &step_unlock,
 };
+/* clang-format on */
 
-const Plan plan_repair = { steps, ELEMENTSOF(steps) };
+/* A job that has ended and left its lock gets it back if the repair is undone. */
+static const char *lock_left_on(const Work *w, const Host *h) {
+        const FindingFix *fix = repair_find(w, "lock-left", h->address);
+
+        return fix ? fix->job : NULL;
+}
+
+const Plan plan_repair = { PLAN_STEPS(steps), .examination = &repair_examination, .stale_lock = lock_left_on };

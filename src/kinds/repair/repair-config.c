@@ -4,12 +4,7 @@
  * it. A running etcd reads neither again, so nothing is restarted. */
 
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "repair.h"
-
-static const char *value_for(const Work *w, const Host *h, const char *id, const char *key) {
-        return json_get_string(json_object_get(repair_find(w, id, h->address), "fix"), key);
-}
 
 static int repair_config_check(void *world, char **ret_why) {
         Work *w = world;
@@ -23,9 +18,11 @@ static int repair_config_apply(void *world, char **reterr) {
         Work *w = world;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const FindingFix *list = repair_find(w, "config-list", h->address);
+                const FindingFix *state = repair_find(w, "config-state", h->address);
                 _cleanup_json_ json_t *values =
-                        json_pack("{ss* ss*}", "initial-cluster", value_for(w, h, "config-list", "initial-cluster"),
-                                  "initial-cluster-state", value_for(w, h, "config-state", "initial-cluster-state"));
+                        json_pack("{ss* ss*}", "initial-cluster", list ? list->initial_cluster : NULL,
+                                  "initial-cluster-state", state ? state->initial_cluster_state : NULL);
                 int r;
 
                 if (!values)

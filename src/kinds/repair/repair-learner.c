@@ -7,13 +7,12 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
-#include "engine/steps/steps.h"
 #include "repair.h"
 
 static uint64_t learner_of(const Work *w) {
-        const char *id = json_get_string(json_object_get(repair_find(w, "dead-learner", NULL), "fix"), "member");
+        const FindingFix *fix = repair_find(w, "dead-learner", NULL);
 
-        return id ? strtoull(id, NULL, 16) : 0; /* etcd takes one learner at a time */
+        return fix && fix->member ? strtoull(fix->member, NULL, 16) : 0; /* etcd takes one learner at a time */
 }
 
 static int remove_from(Work *w, const Host *voter, void *userdata, char **reterr) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "repair.h"
 
 static int repair_owner_check(void *world, char **ret_why) {

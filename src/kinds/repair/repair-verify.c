@@ -4,7 +4,7 @@
 
 #include "basic/error.h"
 #include "engine/gather.h"
-#include "engine/steps/steps.h"
+#include "engine/notes.h"
 #include "inspect/checks/check.h"
 #include "repair.h"
 
@@ -14,16 +14,15 @@ static bool is_later(const char *id) {
 
 /* What cannot be examined does not count as fixed. */
 static int check_seen(const Work *w, const View *v, char **reterr) {
-        json_t *repair;
-        size_t i;
+        const RepairNotes notes = NOTES(w, repair_notes);
 
         if (v->cluster.source != LIST_OF_QUORUM)
                 return fail(reterr, -EHOSTDOWN, "the cluster no longer returns its member list (%s)",
                             v->cluster.error ?: "no quorum");
 
-        json_array_foreach (repair_list(w), i, repair) {
-                const char *id = json_get_string(repair, "id");
-                const ViewHost *host = view_host(v, json_get_string(repair, "host"));
+        FOREACH_ITEM (repair, &notes, repairs) {
+                const char *id = repair->id;
+                const ViewHost *host = view_host(v, repair->host);
 
                 if (!is_later(id) && host && host->error)
                         return fail(reterr, -EHOSTDOWN, "%s: could not check whether \"%s\" is fixed: %s",

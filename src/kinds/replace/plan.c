@@ -8,38 +8,14 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
-#include "engine/forecast.h"
+#include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"
+#include "engine/left-to-do.h"
 #include "engine/recover/lost-host.h"
-#include "engine/recover/undo-job.h"
-#include "engine/steps/steps.h"
-#include "kinds/plans.h"
+#include "kinds/add/add.h"
 #include "kinds/remove/remove.h"
 
-/* clang-format off */
-static const Step *const steps[] = {
-        &step_preflight,
-        &step_lock,
-        &step_backup,
-        &step_generate,
-        &step_unpack,
-        &step_remove_dead_early,
-        &step_trust_new_ca,
-        &step_remove_dead,   /* never undone */
-        &step_add_learner,
-        &step_start,
-        &step_sync,
-        &step_promote,       /* the point of no return */
-        &step_remove_member, /* one that is alive */
-        &step_remove_stop,
-        &step_finish,
-        &step_restart,
-        &step_verify,
-        &step_unlock,
-};
-/* clang-format on */
-
-const Plan plan_replace = { steps, ELEMENTSOF(steps), undo_members };
+static const Step step_remove_dead_early;
 
 /* It may only have been off for a while: up to here nothing has left the cluster. */
 static int remove_dead_check(void *world, char **reterr) {
@@ -75,11 +51,11 @@ static int remove_dead_apply(void *world, char **reterr) {
         int r = remove_check_quorum(w, reterr);
 
         if (r >= 0)
-                r = undo_remove_node(w, old, /* insist= */ true, reterr);
+                r = cluster_remove_member(w, old, /* insist= */ true, reterr);
         return r < 0 || work_replaces_in_place(w) ? r : lost_host_leave_out(w, old, NULL, reterr);
 }
 
-const Step step_remove_dead = {
+static const Step step_remove_dead = {
         .name = "remove-dead",
         .title = "Removing the dead member from the cluster",
         .asks = CHANGES_MEMBERS,
@@ -93,10 +69,19 @@ const Step step_remove_dead = {
 
 #define NO_QUORUM_SAVED "no dead member would cost the quorum during the restarts"
 
+/* Returns whether a restart costs the quorum only as long as the dead member counts. */
+static bool saves_quorum(const Work *w) {
+        size_t alive = work_members(w);
+
+        if (host_is_member(work_old_member(w)))
+                return false;
+        return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
+}
+
 static int remove_dead_early_check(void *world, char **reterr) {
         int r;
 
-        if (!forecast_removes_dead_early(world))
+        if (!saves_quorum(world))
                 return skip_step(reterr, NO_QUORUM_SAVED);
         r = step_trust_new_ca.check(world, reterr);
         if (r <= 0)
@@ -105,12 +90,13 @@ static int remove_dead_early_check(void *world, char **reterr) {
 }
 
 static void remove_dead_early_foresee(void *world, StepForecast *f) {
-        f->skipped = !forecast_removes_dead_early(world);
+        f->removes_dead = saves_quorum(world);
+        f->skipped = !f->removes_dead;
         f->why = f->skipped ? NO_QUORUM_SAVED
                             : "only with a new CA: while the dead member counts, each restart would cost the quorum";
 }
 
-const Step step_remove_dead_early = {
+static const Step step_remove_dead_early = {
         .name = "remove-dead-early",
         .title = "Removing the dead member before the restarts",
         .asks = CHANGES_MEMBERS,
@@ -122,20 +108,55 @@ const Step step_remove_dead_early = {
 
 /* ---- after a rollback ---- */
 
-bool replace_removed_dead(Work *w) {
+static bool replace_removed_dead(Work *w) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
 
-        if (w->request->kind != &kind_replace)
+        if (!txn_is_back(w->transaction))
                 return false;
         if (!work_was_begun(w, &step_remove_dead_early, 0) && !work_was_begun(w, &step_remove_dead, 0))
                 return false;
         return cluster_members(w, &members, NULL) < 0 || !etcd_members_find_id(members, work_old_member(w)->member_id);
 }
 
-char *replace_missing(Work *w) {
+static char *replace_missing(Work *w) {
         if (!replace_removed_dead(w))
                 return NULL;
         return format(
                 "the dead member %s was removed from the cluster, but no new one was added. Add one: dhetcd add NODE",
                 work_old_member(w)->address);
 }
+
+static void describe_aftermath(Work *w, Aftermath *aftermath) {
+        if (replace_removed_dead(w))
+                aftermath->changed_members = true;
+}
+
+/* clang-format off */
+static const Step *const steps[] = {
+        STEP_PREFLIGHT,
+        STEP_LOCK(.name = "lock"),
+        &step_backup,
+        &step_generate,
+        &step_unpack,
+        &step_remove_dead_early,
+        &step_trust_new_ca,
+        &step_remove_dead,   /* never undone */
+        &step_add_learner,
+        &step_start,
+        &step_sync,
+        &step_promote,       /* the point of no return */
+        &step_remove_member, /* one that is alive */
+        &step_remove_stop,
+        &step_finish,
+        &step_restart,
+        STEP_VERIFY_ADDITION,
+        &step_unlock,
+};
+/* clang-format on */
+
+const Plan plan_replace = {
+        PLAN_STEPS(steps),
+        ADDITION_PLAN,
+        .missing = replace_missing,
+        .describe_aftermath = describe_aftermath,
+};

@@ -1,18 +1,38 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/cleanup.h"
-#include "engine/steps/steps.h"
 #include "rescue.h"
 
+static const Step step_rescue_lock = {
+        .name = "rescue-lock",
+        .title = "Locking this host for this job, and saving its configuration",
+        .refuses = true,
+        .apply = lock_apply,
+};
+
+/* clang-format off */
 static const Step *const steps[] = {
-        &step_rescue_probe,   /* reports the plan; without --yes-i-lose-quorum that is the end */
-        &step_rescue_lock,    /* this host alone, from the job that is stuck */
+        STEP_EXAMINE(.name = "rescue-probe", .title = "Checking whether the quorum is lost, and what is left"),
+        &step_rescue_lock,    /* also from the job that is stuck */
         &step_rescue_stop,    /* etcd */
         &step_rescue_data,    /* the data directory moved aside; a copy of it, or a snapshot, in its place */
         &step_rescue_config,  /* initial-cluster = this member; force-new-cluster for one start */
         &step_rescue_start,   /* the point of no return: clients may write again */
         &step_rescue_release, /* without force-new-cluster again */
-        &step_rescue_verify,  &step_unlock,
+        STEP_VERIFY(.name = "rescue-verify", .title = "Verifying that this member is a healthy cluster of its own"),
+        &step_unlock,
 };
+/* clang-format on */
 
-const Plan plan_rescue = { steps, ELEMENTSOF(steps), rescue_stop_again };
+static void describe_aftermath(Work *w, Aftermath *aftermath) {
+        restore_describe_aftermath(w, aftermath);
+        aftermath->changed_members = !txn_is_back(w->transaction);
+}
+
+const Plan plan_rescue = {
+        PLAN_STEPS(steps),
+        .examination = &rescue_examination,
+        .verification = &rescue_verification,
+        .state_free = restore_state_free,
+        .undo_commit = rescue_stop_again,
+        .describe_aftermath = describe_aftermath,
+};

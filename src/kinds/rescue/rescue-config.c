@@ -6,12 +6,11 @@
 #include "basic/error.h"
 #include "engine/hosts.h"
 #include "engine/steps/nodes.h"
-#include "engine/steps/steps.h"
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 
 static bool forces(const Work *w) {
-        return !w->request->rescue.snapshot;
+        return !OPTIONS(w, restore_options).backup;
 }
 
 static int rescue_config_apply(void *world, char **reterr) {

@@ -5,7 +5,6 @@
 
 #include "basic/error.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 
@@ -31,8 +30,9 @@ static int use_backup(Work *w, Host *own, char **reterr) {
         if (!cluster)
                 return -ENOMEM;
 
-        work_progress(w, "restoring %s", w->backup->path);
-        r = restore_stage_host(w, own, cluster, reterr);
+        work_progress(w, "restoring %s", restore_backup(w)->path);
+        /* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
+        r = restore_stage_host(w, own, cluster, /* keep_used= */ true, reterr);
         if (r < 0)
                 return r;
         return restore_act(w, own, step_rescue_data.name, "swap", reterr);
@@ -40,17 +40,10 @@ static int use_backup(Work *w, Host *own, char **reterr) {
 
 static int rescue_data_apply(void *world, char **reterr) {
         Work *w = world;
-        Host *own = work_this_host(w);
-        int r;
 
-        if (w->request->rescue.snapshot)
-                r = use_backup(w, own, reterr);
-        else
-                r = use_copy(w, own, reterr);
-        if (r < 0 || !w->request->rescue.job)
-                return r;
-
-        return restore_act(w, own, step_rescue_data.name, "unblock", reterr); /* the stuck job may be a restore */
+        if (restore_backup(w))
+                return use_backup(w, work_this_host(w), reterr);
+        return use_copy(w, work_this_host(w), reterr);
 }
 
 const Step step_rescue_data = {

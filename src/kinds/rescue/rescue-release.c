@@ -4,13 +4,12 @@
 
 #include "basic/error.h"
 #include "engine/hosts.h"
-#include "engine/steps/steps.h"
 #include "rescue.h"
 
 static int rescue_release_check(void *world, char **reterr) {
         Work *w = world;
 
-        return w->request->rescue.snapshot && rescue_has_answered(w)
+        return OPTIONS(w, restore_options).backup && rescue_has_answered(w)
                        ? skip_step(reterr, "a restored backup needs no force-new-cluster")
                        : 1;
 }
@@ -22,7 +21,7 @@ static int rescue_release_apply(void *world, char **reterr) {
 
         if (!rescue_has_answered(w)) { /* the power was cut in rescue-start: its start, to the end */
                 r = rescue_start_alone(w, step_rescue_release.name, reterr);
-                if (r < 0 || w->request->rescue.snapshot)
+                if (r < 0 || OPTIONS(w, restore_options).backup)
                         return r;
         }
         r = rescue_stop_forcing(w, step_rescue_release.name, reterr);

@@ -31,15 +31,15 @@ static const char *describe_sign(const ViewMember *m) {
         return m->learner ? "answers" : "answers, but has no leader";
 }
 
-static void report_found(Work *w, const RescueView *v) {
-        const HostFacts *f = &v->facts;
+static void report_found(Work *w, const Examined *x) {
+        const HostFacts *f = &x->own;
         StoredBackup newest;
         char text[64];
 
-        line(w, "Found: this member is %s (%s), its data directory %s has %" PRIu64 " MiB, %s is %s.", v->own->name,
-             v->own->address, f->data_directory.path ?: "unknown", (uint64_t) f->data_directory.used_bytes >> 20,
-             DH_ETCD_UNIT, f->unit.active_state ?: "unknown");
-        FOREACH_VIEW_MEMBER (m, &v->view) {
+        line(w, "Found: this member is %s (%s), its data directory %s has %" PRIu64 " MiB, %s is %s.",
+             work_this_host(w)->name, work_this_host(w)->address, f->data_directory.path ?: "unknown",
+             (uint64_t) f->data_directory.used_bytes >> 20, DH_ETCD_UNIT, f->unit.active_state ?: "unknown");
+        FOREACH_VIEW_MEMBER (m, &x->view) {
                 char index[64] = "";
 
                 if (member_answers(m))
@@ -48,8 +48,8 @@ static void report_found(Work *w, const RescueView *v) {
                 line(w, "Found: %s %s %s%s.", m->learner ? "learner" : "member", member_label(m), describe_sign(m),
                      index);
         }
-        line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", view_voters_alive(&v->view),
-             view_voters(&v->view), view_voters(&v->view) / 2 + 1);
+        line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", view_voters_alive(&x->view),
+             view_voters(&x->view), view_voters(&x->view) / 2 + 1);
 
         backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
         if (newest.usec > 0)
@@ -59,52 +59,53 @@ static void report_found(Work *w, const RescueView *v) {
                 line(w, "Found: this host has no backup.");
 }
 
-static void report_work(Work *w, const RescueView *v) {
-        const char *path = v->facts.data_directory.path ?: "the data directory";
+static void report_work(Work *w, const Examined *x) {
+        const char *path = x->own.data_directory.path ?: "the data directory";
 
         line(w,
              "It would stop %s, and keep the current data of %s in a folder whose name ends with "
              ".dhetcd-JOB.rescue-data.",
              DH_ETCD_UNIT, path);
-        if (w->backup)
+        if (restore_backup(w))
                 line(w,
                      "It would restore %s to a new data directory, and start etcd on it as a cluster of this member "
                      "alone.",
-                     w->backup->path);
+                     restore_backup(w)->path);
         else
                 line(w, "It would start etcd on a copy of that data with force-new-cluster, as a cluster of this "
                         "member alone, and then restart it without that setting.");
 }
 
-static void report_loss(Work *w, const RescueView *v) {
+static void report_loss(Work *w, const Examined *x) {
         /* force-new-cluster drops the log entries above the commit index on disk, which lags the acknowledgements. */
-        if (!w->backup && view_voters(&v->view) <= 2)
+        if (!restore_backup(w) && view_voters(&x->view) <= 2)
                 line(w, "Lost: possibly the last writes before the quorum was lost, even acknowledged ones: etcd drops "
                         "those that this member had not yet recorded as committed.");
-        else if (!w->backup)
+        else if (!restore_backup(w))
                 line(w, "Lost: the last writes that a majority without this member acknowledged, and those that this "
                         "member had not yet recorded as committed. If several members survive, rescue the one with "
                         "the highest INDEX in: dhetcd cluster");
 
-        FOREACH_VIEW_MEMBER (m, &v->view)
-                if (!streq(m->peer_url, v->own->peer_url))
+        FOREACH_VIEW_MEMBER (m, &x->view)
+                if (!streq(m->peer_url, work_this_host(w)->peer_url))
                         line(w,
                              "Lost: member %s and its data. Try to bring it back first, and make sure that it is off: "
                              "members that are only unreachable from this host would continue as a second cluster.",
                              member_label(m));
-        if (!w->backup)
+        if (!restore_backup(w))
                 line(w, "Note: etcd before 3.5.22 keeps a record of the lost voters, which reappear as members on etcd "
                         "3.6. Update to 3.5.26 or later before you go to 3.6.");
 }
 
-void rescue_report_plan(Work *w, const RescueView *v) {
-        report_found(w, v);
-        report_work(w, v);
-        report_loss(w, v);
+void rescue_report_plan(Work *w, const Examined *x) {
+        report_found(w, x);
+        report_work(w, x);
+        report_loss(w, x);
 }
 
 char *rescue_command(const Work *w) {
         return format("dhetcd rescue --yes-i-lose-quorum%s%s%s%s",
-                      w->request->rescue.snapshot ? " --from-snapshot=" : "", w->request->rescue.snapshot ?: "",
-                      w->request->rescue.job ? " " : "", w->request->rescue.job ?: "");
+                      OPTIONS(w, restore_options).backup ? " --from-snapshot=" : "",
+                      OPTIONS(w, restore_options).backup ?: "", w->request->ends_job ? " " : "",
+                      w->request->ends_job ?: "");
 }

@@ -7,8 +7,8 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/notes.h"
 #include "engine/recover/lost-host.h"
-#include "engine/steps/steps.h"
 #include "rescue.h"
 
 /* Before etcd may be started: in which boot. */
@@ -20,12 +20,11 @@ static int note_boot(Work *w, char **reterr) {
         r = sd_id128_get_boot(&id);
         if (r < 0)
                 return fail(reterr, r, "the boot ID cannot be read: %s", strerror(-r));
-        return txn_remember(w->transaction, "boot", json_string(sd_id128_to_string(id, text)), reterr);
+        return NOTE(w, rescue_notes, boot, sd_id128_to_string(id, text), reterr);
 }
 
-static int note_once(Work *w, const char *what, char **reterr) {
-        return txn_recall(w->transaction, what) ? 0 : txn_remember(w->transaction, what, json_true(), reterr);
-}
+/* A stuck job is retried for days, and its log must not grow by that. */
+#define NOTE_ONCE(w, member, reterr) (NOTES(w, rescue_notes).member ? 0 : NOTE(w, rescue_notes, member, true, reterr))
 
 /* Only where it has to be changed: it is tried for days. */
 int rescue_stop_forcing(Work *w, const char *step, char **reterr) {
@@ -52,38 +51,52 @@ int rescue_start_alone(Work *w, const char *step, char **reterr) {
         int r;
 
         r = host_unit_verb(own->client, w->job, step, "start", timeout, reterr);
-        if (r >= 0)
-                r = note_once(w, "ready", reterr);
-        else if (!host_is_unreachable(r)) /* without an answer it may have started */
-                (void) (note_once(w, "start-failed", NULL) < 0);
-        if (r >= 0 && !w->request->rescue.snapshot)
+        if (r < 0) {
+                if (!host_is_unreachable(r)) /* without an answer etcd may have started */
+                        (void) (NOTE_ONCE(w, start_failed, NULL) < 0);
+                return r;
+        }
+
+        r = NOTE_ONCE(w, ready, reterr);
+        if (r < 0)
+                return r;
+
+        if (!OPTIONS(w, restore_options).backup) {
                 r = rescue_stop_forcing(w, step, reterr);
-        if (r >= 0 && json_is_true(txn_recall(w->transaction, "enabled")))
+                if (r < 0)
+                        return r;
+        }
+
+        if (NOTES(w, rescue_notes).enabled) {
                 r = host_unit_verb(own->client, w->job, step, "enable", CALL_TIMEOUT, reterr);
-        if (r >= 0)
-                r = rescue_wait_alone(w, timeout, reterr);
-        return r < 0 ? r : note_once(w, "answered", reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = rescue_wait_alone(w, timeout, reterr);
+        if (r < 0)
+                return r;
+
+        return NOTE_ONCE(w, answered, reterr);
 }
 
 bool rescue_has_answered(const Work *w) {
-        return txn_recall(w->transaction, "answered");
+        return NOTES(w, rescue_notes).answered;
 }
 
 /* Returns 1 if the voters that rescue-probe found still have no quorum, else 0: they may have come back since. */
 static int is_still_lost(Work *w) {
         _cleanup_(view_done) View v = {};
-        json_t *voter;
-        size_t i;
+        const RescueNotes notes = NOTES(w, rescue_notes);
         int r;
 
-        json_array_foreach ((json_t *) txn_recall(w->transaction, "voters"), i, voter) {
+        FOREACH_ITEM (voter, &notes, voters) {
                 ViewMember *m;
 
-                r = view_assume_member(&v, NULL, json_get_string(voter, "peer_url"),
-                                       json_get_string(voter, "client_url"), &m);
+                r = view_assume_member(&v, NULL, voter->peer_url, voter->client_url, &m);
                 if (r < 0)
                         return r;
-                m->vote_unknown = json_is_true(json_object_get(voter, "vote_unknown"));
+                m->vote_unknown = voter->vote_unknown;
         }
 
         r = quorum_watch(w, &v);
@@ -125,7 +138,7 @@ static int rescue_start_prove(void *world, char **reterr) {
 
 /* The answer is 0, also to a later boot. */
 static int forget_boot(Work *w, char **reterr) {
-        return txn_remember(w->transaction, "boot", json_null(), reterr);
+        return NOTE(w, rescue_notes, boot, NULL, reterr);
 }
 
 /* Nobody saw how the start ended, so clients may have written, or soon will. That counts, unless the other members
@@ -144,12 +157,12 @@ static int rescue_start_happened(void *world, char **reterr) {
         const char *boot, *state;
         int r;
 
-        if (txn_recall(w->transaction, "ready"))
+        if (NOTES(w, rescue_notes).ready)
                 return 1;
         r = host_describe(own->client, CALL_TIMEOUT, &facts, reterr);
         if (r < 0)
                 return r;
-        boot = json_string_value(txn_recall(w->transaction, "boot"));
+        boot = NOTES(w, rescue_notes).boot;
         if (boot && !streq(boot, facts.boot_id))
                 return assume_started(w, reterr);
         state = facts.unit.active_state;
@@ -161,7 +174,7 @@ static int rescue_start_happened(void *world, char **reterr) {
                 return fail(reterr, -EAGAIN, "%s: %s is %s", own->address, DH_ETCD_UNIT, state ?: "unknown");
         if (!boot)
                 return 0;
-        return txn_recall(w->transaction, "start-failed") ? forget_boot(w, reterr) : assume_started(w, reterr);
+        return NOTES(w, rescue_notes).start_failed ? forget_boot(w, reterr) : assume_started(w, reterr);
 }
 
 /* systemd may be about to start it once more. It is not enabled: that comes after the note that it was ready, and then

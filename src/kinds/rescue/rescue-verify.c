@@ -3,7 +3,6 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/recover/left-out.h"
-#include "engine/steps/steps.h"
 #include "engine/steps/verify.h"
 #include "kinds/restore/restore.h"
 #include "rescue.h"
@@ -19,7 +18,7 @@ static int record_cluster(Work *w, Host *own, char **reterr) {
         r = restore_adopt_cluster(w, &status, reterr);
         if (r < 0)
                 return r;
-        r = restore_act(w, own, step_rescue_verify.name, "finish", reterr);
+        r = restore_act(w, own, w->step->name, "finish", reterr);
         if (r < 0)
                 return r;
         r = work_save_plan(w, reterr);
@@ -29,13 +28,12 @@ static int record_cluster(Work *w, Host *own, char **reterr) {
 }
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */
-static int rescue_verify_apply(void *world, char **reterr) {
-        Work *w = world;
+static int adopt_rescued_cluster(Work *w, char **reterr) {
         Host *own = work_this_host(w);
         uint64_t timeout = w->config->step_timeout_usec;
         int r;
 
-        r = host_unit_verb(own->client, w->job, step_rescue_verify.name, "start", timeout, reterr);
+        r = host_unit_verb(own->client, w->job, w->step->name, "start", timeout, reterr);
         if (r < 0)
                 return r;
         r = rescue_wait_alone(w, timeout, reterr);
@@ -44,21 +42,17 @@ static int rescue_verify_apply(void *world, char **reterr) {
         r = cluster_prove_write(w, own, reterr);
         if (r < 0)
                 return r;
-        r = record_cluster(w, own, reterr);
-        if (r < 0)
-                return r;
+        return record_cluster(w, own, reterr);
+}
 
-        /* A rescue has no baseline, so what is found is a warning. */
-        r = verify_outcome(w, MOMENT_SHRUNK, reterr);
-        if (r < 0)
-                return r;
-
+static int report_left_out(Work *w, char **reterr) {
         left_out_report(w);
         return 0;
 }
 
-const Step step_rescue_verify = {
-        .name = "rescue-verify",
-        .title = "Verifying that this member is a healthy cluster of its own",
-        .apply = rescue_verify_apply,
+/* A rescue has no baseline, so a finding is a warning. */
+const Verification rescue_verification = {
+        .moment = MOMENT_SHRUNK,
+        .before = adopt_rescued_cluster,
+        .after = report_left_out,
 };

@@ -4,17 +4,37 @@
 /* What the steps of a rescue share. Only this host takes part: the member that survived. */
 
 #include "engine/cluster/quorum.h"
+#include "engine/notes.h"
 #include "engine/work.h"
+#include "kinds/restore/restore.h"
 
-/* What rescue-probe found. */
-typedef struct RescueView {
-        HostFacts facts; /* this host's */
-        Host *own;
-        View view;
-} RescueView;
+extern const Examination rescue_examination;
+extern const Verification rescue_verification;
+extern const Step step_rescue_stop, step_rescue_data, step_rescue_config, step_rescue_start, step_rescue_release;
+
+/* A rescue from a backup has the options, the notes and the state of a restore too. */
+typedef struct RescueOptions {
+        bool confirmed;
+} RescueOptions;
+DECLARE_RECORD_PART(RescueOptions, rescue_options);
+
+typedef struct RescueVoter {
+        const char *address, *client_url, *peer_url;
+        bool vote_unknown;
+} RescueVoter;
+DECLARE_RECORD_PART(RescueVoter, rescue_voter);
+
+typedef struct RescueNotes {
+        const RescueVoter *voters; /* of the cluster that has lost its quorum */
+        size_t n_voters;
+        bool enabled;                       /* dh-etcd was, before the job */
+        const char *boot;                   /* the ID of the boot in which etcd may have been started alone */
+        bool start_failed, ready, answered; /* how far that start came */
+} RescueNotes;
+DECLARE_RECORD_PART(RescueNotes, rescue_notes);
 
 /* rescue-report.c: logs the plan. */
-void rescue_report_plan(Work *w, const RescueView *v);
+void rescue_report_plan(Work *w, const Examined *x);
 char *rescue_command(const Work *w); /* what really does it; caller frees */
 
 /* rescue-alone.c: waits until this member answers a linearizable read as a cluster of one voter. 0, or why not. */

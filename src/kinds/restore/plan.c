@@ -1,11 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "engine/steps/steps.h"
 #include "restore.h"
 
+static void restore_probe_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->seconds = 3 + (unsigned) (restore_backup(w)->bytes >> 26);
+        f->why = "nothing is changed before the backup is verified";
+}
+
+/* clang-format off */
 static const Step *const steps[] = {
-        &step_restore_probe,  /* finds the members, and proves the backup */
-        &step_restore_lock,   /* also from a job that is stuck */
+        STEP_EXAMINE(.name = "restore-probe", .title = "Checking every host, and verifying the backup",
+                     .foresee = restore_probe_foresee),
+        STEP_LOCK(.name = "restore-lock"),
         &step_restore_unpack, /* hosts that were installed anew get the backup's configuration */
         &step_restore_stage,  /* restored data beside the present data */
         &step_restore_save,   /* a backup of the present data, where there is a quorum */
@@ -14,12 +22,17 @@ static const Step *const steps[] = {
         &step_restore_swap,   /* the outage begins */
         &step_restore_decide, /* the point of no return */
         &step_restore_start,  /* the outage ends */
-        &step_restore_verify, &step_unlock,
+        STEP_VERIFY(.name = "restore-verify", .title = "Verifying members, data and clients"),
+        &step_unlock,
 };
+/* clang-format on */
 
 const Plan plan_restore = {
-        .steps = steps,
-        .n = ELEMENTSOF(steps),
-        .finish_host = restore_finish_host,
+        PLAN_STEPS(steps),
+        .examination = &restore_examination,
+        .verification = &restore_verification,
+        .state_free = restore_state_free,
         .decides_without_etcd = true,
+        .finish_host = restore_finish_host,
+        .describe_aftermath = restore_describe_aftermath,
 };

@@ -10,12 +10,11 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/recover/left-out.h"
-#include "kinds/plans.h"
 #include "protocol/method-files.h"
 #include "restore.h"
 
-#define NOTE "restore" /* { "token", "bump", "revision": the least after the restore, "old_cluster": hexadecimal } */
 #define CHUNK ((size_t) 2 << 20)
 #define STAGE_TIMEOUT (3600 * USEC_PER_SEC)
 #define REVISION_MARGIN 10000000 /* for what clients write until the members are stopped */
@@ -33,7 +32,7 @@ void restore_say(Work *w, const char *fmt, ...) {
 /* ---- before anything is changed ---- */
 
 static bool gets_data(const Work *w, const Host *h) {
-        return w->request->kind == &kind_rescue ? h->this_host : host_is_member(h);
+        return h->number > 0;
 }
 
 /* All members must restore alike, so the revision is raised only if each of them can do that. */
@@ -73,7 +72,7 @@ static uint64_t old_cluster_id(const Backup *b, const View *v) {
 }
 
 static void report_backup(Work *w, bool bumps) {
-        const Backup *b = w->backup;
+        const Backup *b = restore_backup(w);
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
         char time[64];
 
@@ -106,7 +105,7 @@ static void report_backup(Work *w, bool bumps) {
 }
 
 int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) {
-        char token[SD_ID128_STRING_MAX];
+        char token[SD_ID128_STRING_MAX], old[17];
         int64_t revision;
         sd_id128_t id;
         bool bumps;
@@ -115,7 +114,7 @@ int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr)
         r = check_programs(w, &bumps, reterr);
         if (r < 0)
                 return r;
-        r = proof_run(w, w->request->rescue.snapshot, own, reterr);
+        r = proof_run(w, restore_backup(w), OPTIONS(w, restore_options).backup, own, reterr);
         if (r < 0)
                 return r;
 
@@ -127,12 +126,15 @@ int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr)
         r = sd_id128_randomize(&id);
         if (r < 0)
                 return r;
-        revision = bumps ? choose_revision(w->backup, v) : w->backup->revision;
-        return txn_remember(w->transaction, NOTE,
-                            json_pack("{ss sI sI so}", "token", sd_id128_to_string(id, token), "bump",
-                                      (json_int_t) (revision - w->backup->revision), "revision", (json_int_t) revision,
-                                      "old_cluster", json_sprintf("%" PRIx64, old_cluster_id(w->backup, v))),
-                            reterr);
+        revision = bumps ? choose_revision(restore_backup(w), v) : restore_backup(w)->revision;
+        (void) snprintf(old, sizeof(old), "%" PRIx64, old_cluster_id(restore_backup(w), v));
+        const RestoredCluster cluster = {
+                .token = sd_id128_to_string(id, token),
+                .bump = revision - restore_backup(w)->revision,
+                .revision = revision,
+                .old_cluster = old,
+        };
+        return NOTE(w, restore_notes, cluster, &cluster, reterr);
 }
 
 /* ---- the way to a host ---- */
@@ -142,14 +144,15 @@ static bool link_backup(const Work *w) {
         _cleanup_free_ char *folder = format("%s/%s/" PACKAGE_FOLDER, DHETCD_HOST_DIR, w->job),
                             *to = format("%s/" BACKUP_SNAPSHOT, folder ?: "");
 
-        return job_id_is_valid(w->request->rescue.snapshot) && folder && to && mkdir_durable(folder, 0700) >= 0 &&
-               linkat(AT_FDCWD, w->backup->path, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
+        return job_id_is_valid(OPTIONS(w, restore_options).backup) && folder && to &&
+               mkdir_durable(folder, 0700) >= 0 &&
+               linkat(AT_FDCWD, restore_backup(w)->path, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
 }
 
 static int deliver_backup(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *chunk = malloc(CHUNK);
         uint64_t begun = now_boot(), reported = begun;
-        const Backup *b = w->backup;
+        const Backup *b = restore_backup(w);
 
         if (!chunk)
                 return -ENOMEM;
@@ -181,8 +184,8 @@ static int deliver_backup(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
-        const json_t *note = txn_recall(w->transaction, NOTE);
+int restore_stage_host(Work *w, Host *h, const char *cluster, bool keep_used, char **reterr) {
+        const RestoredCluster *note = NOTES(w, restore_notes).cluster;
         int r;
 
         r = describe_host(w, h, reterr);
@@ -199,14 +202,13 @@ int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) {
         if (r < 0)
                 return r;
 
-        /* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
         const RestoreRequest request = {
                 .action = "stage",
-                .sha256 = w->backup->sha256,
+                .sha256 = restore_backup(w)->sha256,
                 .cluster = cluster,
-                .token = json_get_string(note, "token"),
-                .bump = json_get_integer(note, "bump", 0),
-                .keep_used = w->request->kind == &kind_rescue,
+                .token = note->token,
+                .bump = note->bump,
+                .keep_used = keep_used,
         };
         return host_restore(h->client, w->job, w->step->name, &request, STAGE_TIMEOUT, reterr);
 }
@@ -225,13 +227,14 @@ int restore_act(Work *w, Host *h, const char *step, const char *action, char **r
 }
 
 const json_t *restore_passwords(const Work *w) {
-        return w->backup && json_object_size(w->backup->passwords) > 0 ? w->backup->passwords : NULL;
+        return restore_backup(w) && json_object_size(restore_backup(w)->passwords) > 0 ? restore_backup(w)->passwords
+                                                                                       : NULL;
 }
 
 /* ---- afterwards ---- */
 
 static int set_cluster_id(Work *w, Host *h, char **reterr) {
-        const char *old = json_get_string(txn_recall(w->transaction, NOTE), "old_cluster");
+        const char *old = NOTES(w, restore_notes).cluster->old_cluster;
         _cleanup_free_ char *new = format("%" PRIx64, w->roster.etcd_cluster_id);
 
         if (!new)
@@ -242,13 +245,13 @@ static int set_cluster_id(Work *w, Host *h, char **reterr) {
 
 /* A host that has taken the job over has no such note, and nor has a rescue that an earlier release began. */
 int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) {
-        const json_t *note = txn_recall(w->transaction, NOTE);
+        const RestoredCluster *note = NOTES(w, restore_notes).cluster;
 
         w->roster.etcd_cluster_id = status->cluster_id;
         if (!note)
                 return 0;
 
-        if (status->revision < json_get_integer(note, "revision", 0))
+        if (status->revision < note->revision)
                 return fail(reterr, -EUCLEAN,
                             "the cluster has revision %" PRId64 ", so it does not have the restored data",
                             status->revision);

@@ -7,12 +7,11 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/recover/left-out.h"
 #include "engine/recover/lost-host.h"
 #include "engine/steps/verify.h"
 #include "restore.h"
-
-#define RECORDED "decision-recorded" /* a note in the log: every host that takes part has the decision */
 
 /* ---- hosts that fall silent ---- */
 
@@ -61,7 +60,7 @@ static int record_on_host(Work *w, Host *h, char **reterr) {
 static int record_decision(Work *w, char **reterr) {
         int r;
 
-        if (txn_recall(w->transaction, RECORDED))
+        if (NOTES(w, restore_notes).decision_recorded)
                 return 0;
 
         w->roster.decided = true;
@@ -71,7 +70,7 @@ static int record_decision(Work *w, char **reterr) {
         r = on_majority(w, NULL, record_on_host, reterr);
         if (r < 0)
                 return r;
-        return txn_remember(w->transaction, RECORDED, json_true(), reterr);
+        return NOTE(w, restore_notes, decision_recorded, true, reterr);
 }
 
 /* The last chance to cancel. */
@@ -233,10 +232,12 @@ static int learn_members(Work *w, void *userdata, char **reterr) {
         return etcd_status(w->etcd, first->client_url, ETCD_TIMEOUT, status, reterr);
 }
 
-static int remember_summary(Work *w, const EtcdStatus *status, char **reterr) {
+static int summarize(Work *w, char **reterr) {
         _cleanup_strv_ char **silent = NULL;
         _cleanup_free_ char *list = NULL;
         size_t n = work_members(w);
+
+        left_out_report(w);
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_is_member(h) && host_is_lost(h) && strv_append(&silent, h->address) < 0)
@@ -245,17 +246,15 @@ static int remember_summary(Work *w, const EtcdStatus *status, char **reterr) {
         if (!list)
                 return -ENOMEM;
 
-        return txn_remember(w->transaction, "summary",
-                            json_sprintf("the backup %s is restored; etcd's cluster ID is now %" PRIx64
-                                         ", with %zu member%s%s%s. Deephaven's processes must be restarted now",
-                                         w->request->rescue.snapshot, status->cluster_id, n, n == 1 ? "" : "s",
-                                         silent ? "; unreachable, and started on their return: " : "", list),
-                            reterr);
+        return note_summary(w, reterr,
+                            "the backup %s is restored; etcd's cluster ID is now %" PRIx64
+                            ", with %zu member%s%s%s. Deephaven's processes must be restarted now",
+                            OPTIONS(w, restore_options).backup, w->roster.etcd_cluster_id, n, n == 1 ? "" : "s",
+                            silent ? "; unreachable, and started on their return: " : "", list);
 }
 
-static int restore_verify_apply(void *world, char **reterr) {
+static int adopt_restored_cluster(Work *w, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
-        Work *w = world;
         int r;
 
         r = on_majority(w, is_member, start_if_stopped, reterr);
@@ -279,17 +278,11 @@ static int restore_verify_apply(void *world, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        r = verify_outcome(w, MOMENT_SHRUNK, reterr);
-        if (r < 0)
-                return r;
-
-        left_out_report(w);
-        return remember_summary(w, &status, reterr);
+        return 0;
 }
 
-const Step step_restore_verify = {
-        .name = "restore-verify",
-        .title = "Verifying members, data and clients",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .apply = restore_verify_apply,
+const Verification restore_verification = {
+        .moment = MOMENT_SHRUNK,
+        .before = adopt_restored_cluster,
+        .after = summarize,
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The steps from the lock to the swap. Each host undoes all of them by itself. */
+/* The steps from the staging to the swap. Each host undoes all of them by itself. */
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
@@ -16,62 +16,12 @@ static bool has_quorum(const Work *w) {
         return w->roster.etcd_cluster_id != 0;
 }
 
-/* ---- the lock ---- */
-
-static int check_members_again(Work *w, void *userdata, char **reterr) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        int r;
-
-        r = cluster_members(w, &members, reterr);
-        if (r < 0)
-                return r;
-        r = cluster_check_members(w, members, /* with_new= */ false, reterr);
-        if (r < 0)
-                return fail_prefix(reterr, r, "the members have changed since they were checked");
-        return 0;
-}
-
-static int restore_lock_apply(void *world, char **reterr) {
-        _cleanup_json_ json_t *plan = NULL;
-        Work *w = world;
-        int r;
-
-        r = work_set_coordinator(w, reterr);
-        if (r < 0)
-                return r;
-        r = work_portable_plan(w, &plan, reterr);
-        if (r < 0)
-                return r;
-
-        FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                h->hold = HOLD_LOCKED;
-                r = lock_for_job(w, h, (LockRequest){ .plan = plan, .instead_of = w->request->rescue.job }, reterr);
-                if (r < 0)
-                        return r;
-        }
-
-        r = has_quorum(w) ? cluster_persist(w, check_members_again, NULL, reterr) : 0;
-        if (r < 0)
-                return r;
-        return on_hosts(w, NULL, snapshot_host, reterr);
-}
-
-const Step step_restore_lock = {
-        .name = "restore-lock",
-        .title = "Locking every host for this job, and saving its configuration",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .undoes = "every host is restored to its first snapshot, and unlocked",
-        .refuses = true,
-        .locks_all = true,
-        .apply = restore_lock_apply,
-};
-
 /* ---- staging ---- */
 
 static int stage_member(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
 
-        return cluster ? restore_stage_host(w, h, cluster, reterr) : -ENOMEM;
+        return cluster ? restore_stage_host(w, h, cluster, /* keep_used= */ false, reterr) : -ENOMEM;
 }
 
 static int restore_stage_apply(void *world, char **reterr) {
@@ -81,7 +31,7 @@ static int restore_stage_apply(void *world, char **reterr) {
 static void restore_stage_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->seconds = 2 + (unsigned) (w->backup->bytes / BYTES_PER_SEC);
+        f->seconds = 2 + (unsigned) (restore_backup(w)->bytes / BYTES_PER_SEC);
         f->why = "the cluster keeps running";
 }
 
@@ -232,6 +182,7 @@ static int restore_swap_apply(void *world, char **reterr) {
 }
 
 static void restore_swap_foresee(void *world, StepForecast *f) {
+        f->stops = CHANGES_MEMBERS;
         f->outage_seconds = OUTAGE_SECONDS;
         f->why = "the cluster is unavailable until its members are started again; open watches can add a few seconds";
 }

@@ -4,37 +4,13 @@
  * settings that the backup's members had. */
 
 #include "basic/error.h"
-#include "deephaven/tls/package-tls.h"
-#include "deephaven/yaml/config-yaml.h"
+#include "engine/backup/configuration.h"
 #include "engine/hosts.h"
 #include "engine/steps/nodes.h"
 #include "restore.h"
 
-/* The generator names each server etcd-N, by the number that the packager takes. */
-unsigned restore_package_number(const Backup *b, const char *address) {
-        _cleanup_(package_archive_freep) PackageArchive *package = NULL;
-        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        _cleanup_(package_tls_done) PackageTls tls = {};
-        const PackageEntry *entry;
-        const PackageNode *node;
-        const char *dash;
-
-        if (!b->package || package_archive_read(b->package, b->package_size, &package, NULL) < 0 ||
-            package_tls_read(package, &tls, NULL) < 0)
-                return 0;
-        node = package_tls_find(&tls, address);
-        if (!node)
-                return 0;
-
-        entry = package->entries + node->config;
-        if (config_yaml_parse(entry->data, entry->size, &config, NULL) < 0 || !config->name)
-                return 0;
-        dash = strrchr(config->name, '-');
-        return dash ? (unsigned) strtoul(dash + 1, NULL, 10) : 0;
-}
-
 static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *number = format("%u", restore_package_number(w->backup, h->address)),
+        _cleanup_free_ char *number = format("%u", configuration_node_number(restore_backup(w), h->address)),
                             *cluster = work_initial_cluster(w, NULL);
         const char *step = step_restore_unpack.name;
         _cleanup_(membership_record_done) MembershipRecord membership = {};
@@ -54,17 +30,18 @@ static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = digest_bytes(w->backup->package, w->backup->package_size, digest);
+        r = digest_bytes(restore_backup(w)->package, restore_backup(w)->package_size, digest);
         if (r < 0)
                 return r;
-        r = host_deliver(h->client, w->job, w->backup->package, w->backup->package_size, digest, CALL_TIMEOUT, reterr);
+        r = host_deliver(h->client, w->job, restore_backup(w)->package, restore_backup(w)->package_size, digest,
+                         CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
 
         const UnpackRequest request = {
                 .number = number,
                 .values = values,
-                .settings = w->backup->manifest.settings,
+                .settings = restore_backup(w)->manifest.settings,
                 .membership = &membership,
         };
         return host_unpack(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);

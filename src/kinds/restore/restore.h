@@ -11,12 +11,51 @@
  * any host's plan has the decision, and else back. */
 
 #include "engine/backup/proof.h"
+#include "engine/left-to-do.h"
+#include "engine/steps/skeleton.h"
 #include "engine/work.h"
 #include "inspect/view.h"
 
-extern const Step step_restore_probe, step_restore_lock, step_restore_unpack, step_restore_stage, step_restore_save,
-        step_restore_block, step_restore_config, step_restore_swap, step_restore_decide, step_restore_start,
-        step_restore_verify;
+extern const Examination restore_examination;
+extern const Verification restore_verification;
+extern const Step step_restore_unpack, step_restore_stage, step_restore_save, step_restore_block, step_restore_config,
+        step_restore_swap, step_restore_decide, step_restore_start;
+
+/* ---- state.c ---- */
+
+typedef struct RestoreOptions {
+        const char *backup; /* a job of this host, or a file */
+        bool others_are_off;
+} RestoreOptions;
+DECLARE_RECORD_PART(RestoreOptions, restore_options);
+
+typedef struct RestoredCluster {
+        const char *token;
+        int64_t bump;            /* by how much the revision is raised */
+        int64_t revision;        /* the least after the restore */
+        const char *old_cluster; /* etcd's ID of the cluster that it replaces, in hexadecimal */
+} RestoredCluster;
+DECLARE_RECORD_PART(RestoredCluster, restored_cluster);
+
+typedef struct RestoreNotes {
+        const RestoredCluster *cluster;
+        bool decision_recorded; /* on every host that takes part */
+} RestoreNotes;
+DECLARE_RECORD_PART(RestoreNotes, restore_notes);
+
+typedef struct RestoreState {
+        Backup *backup;
+        bool members_of_backup; /* this host knows no cluster, so the members are the backup's */
+} RestoreState;
+
+/* Opens the backup that the options name, and makes a RestoreState the job's state. */
+int restore_open_backup(Work *w, char **reterr) _must_check_;
+void restore_state_free(void *state);
+
+/* Returns NULL if no backup was opened, as in a recovery. */
+Backup *restore_backup(const Work *w);
+
+void restore_describe_aftermath(Work *w, Aftermath *aftermath);
 
 /* Returns whether the host has the vendor's software, but no member: it gets the backup's configuration. */
 static inline bool host_is_fresh(const Work *w, const Host *h) {
@@ -28,8 +67,9 @@ static inline bool host_is_fresh(const Work *w, const Host *h) {
 /* Asks all members whether they can restore, proves the backup, reports what it lacks and whom it locks out, and notes
  * in the log what the later steps need. `v` has the cluster as it is. */
 int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) _must_check_;
-/* Stages the backup's data on a host, as a member of that initial-cluster. Safe to call from on_hosts(). */
-int restore_stage_host(Work *w, Host *h, const char *cluster, char **reterr) _must_check_;
+/* Stages the backup's data on a host, as a member of that initial-cluster. With `keep_used`, an undo keeps the data
+ * if etcd has run on it. Safe to call from on_hosts(). */
+int restore_stage_host(Work *w, Host *h, const char *cluster, bool keep_used, char **reterr) _must_check_;
 /* Calls an action of Restore that takes no more than what the roster says. Safe to call from on_hosts(). */
 int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) _must_check_;
 /* Returns the backup's passwords for a request to Configure, or NULL if it has none. */
@@ -38,11 +78,6 @@ const json_t *restore_passwords(const Work *w);
 int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) _must_check_;
 /* Logs a line of the plan; a probe returns it among its notes. */
 void restore_say(Work *w, const char *format, ...) _printf_(2, 3);
-
-/* ---- restore-unpack.c ---- */
-
-/* Returns the number of the address's server in the backup's package, or 0 if it has none. */
-unsigned restore_package_number(const Backup *b, const char *address);
 
 /* ---- restore-start.c ---- */
 

@@ -7,13 +7,24 @@
 #include "basic/error.h"
 #include "deephaven/package-archive.h"
 #include "disk/backup/backup-store.h"
+#include "engine/backup/configuration.h"
 #include "engine/backup/proof.h"
-#include "kinds/restore/restore.h"
+#include "engine/hosts.h"
+#include "engine/notes.h"
+
+typedef struct VerifyBackupOptions {
+        const char *backup; /* a job of this host, or a file; NULL: the newest */
+} VerifyBackupOptions;
+DECLARE_RECORD_PART(VerifyBackupOptions, verify_backup_options);
+
+/* clang-format off */
+DEFINE_RECORD(VerifyBackupOptions, verify_backup_options,
+        FIELD(backup, .key = "from-snapshot"));
+/* clang-format on */
 
 /* A host that was installed anew is configured from the package. */
-static int check_package(Work *w, char **reterr) {
+static int check_package(Work *w, const Backup *b, char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
-        const Backup *b = w->backup;
         int r;
 
         r = b->package ? package_archive_read(b->package, b->package_size, &package, reterr) : 0;
@@ -23,7 +34,7 @@ static int check_package(Work *w, char **reterr) {
         FOREACH_ITEM (member, &b->manifest, members) {
                 const char *address = member->address;
 
-                if (address && address_check(address) >= 0 && restore_package_number(b, address) == 0)
+                if (address && address_check(address) >= 0 && configuration_node_number(b, address) == 0)
                         work_event(
                                 w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                                 "The backup has no configuration for %s, so a restore needs etcd to be installed there",
@@ -32,8 +43,7 @@ static int check_package(Work *w, char **reterr) {
         return 0;
 }
 
-static int summarize(Work *w, char **reterr) {
-        const Backup *b = w->backup;
+static int summarize(Work *w, const Backup *b, char **reterr) {
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
         char time[64];
 
@@ -44,19 +54,18 @@ static int summarize(Work *w, char **reterr) {
                            "These client folders have no known password that the backup's data accepts: %s",
                            locked_out);
 
-        return txn_remember(w->transaction, "summary",
-                            json_sprintf("%s was restored into a throwaway etcd and read: %" PRIu64
-                                         " KiB of %s, revision %" PRId64 "%s",
-                                         b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision,
-                                         b->has_manifest ? "" : "; it has no configuration and no passwords"),
-                            reterr);
+        return note_summary(w, reterr,
+                            "%s was restored into a throwaway etcd and read: %" PRIu64 " KiB of %s, revision %" PRId64
+                            "%s",
+                            b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision,
+                            b->has_manifest ? "" : "; it has no configuration and no passwords");
 }
 
 static int prove_apply(void *world, char **reterr) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_(backup_freep) Backup *b = NULL;
         Work *w = world;
-        const char *name = w->request->rescue.snapshot;
+        const char *name = OPTIONS(w, verify_backup_options).backup;
         StoredBackup newest;
         int r;
 
@@ -67,22 +76,19 @@ static int prove_apply(void *world, char **reterr) {
                 name = newest.job;
         }
 
-        r = proof_open_backup(w, name, reterr);
+        r = proof_open_backup(w, name, &b, reterr);
         if (r < 0)
                 return r;
-        r = check_package(w, reterr);
+        r = check_package(w, b, reterr);
         if (r < 0)
                 return r;
-        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        r = describe_this_host(w, &facts, reterr);
         if (r < 0)
                 return r;
-        r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
+        r = proof_run(w, b, name, &facts, reterr);
         if (r < 0)
                 return r;
-        r = proof_run(w, name, &facts, reterr);
-        if (r < 0)
-                return r;
-        return summarize(w, reterr);
+        return summarize(w, b, reterr);
 }
 
 static const Step step_prove = {
@@ -94,4 +100,4 @@ static const Step step_prove = {
 
 static const Step *const steps[] = { &step_prove };
 
-const Plan plan_verify_backup = { steps, ELEMENTSOF(steps) };
+const Plan plan_verify_backup = { PLAN_STEPS(steps) };

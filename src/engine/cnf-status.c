@@ -3,49 +3,57 @@
 #include "cnf-status.h"
 
 #include "engine/cluster/cluster.h"
-#include "engine/gather.h"
-#include "kinds/kinds.h"
+#include "gather.h"
 
 /* ---- the jobs of this host ---- */
 
-static bool removes(const json_t *job, const char *address) {
-        if (streq(json_get_string(job, "kind"), "remove"))
-                return json_has_string(json_object_get(job, "nodes"), address);
-        return streq(json_get_string(json_object_get(job, "options"), "old"), address) &&
-               !json_has_string(json_object_get(job, "nodes"), address);
+typedef struct Node {
+        const Work *w;
+        const char *address;
+} Node;
+
+typedef enum Change { CHANGE_NONE, CHANGE_ADDS, CHANGE_REMOVES } Change;
+
+/* Returns what an earlier job was asked to do with the node. */
+static Change change_of(const JobRecord *job, const Node *node) {
+        bool named = strv_contains(job->order.nodes, node->address);
+        const JobKind *kind;
+
+        if (!job->order.kind || !node->w->lookup(job->order.kind, &kind))
+                return CHANGE_NONE;
+        if (named && job_adds_members(kind))
+                return CHANGE_ADDS;
+        if (kind->removes && (named || streq(json_get_string(job->order.options, "old"), node->address)))
+                return CHANGE_REMOVES;
+        return CHANGE_NONE;
 }
 
 /* A job that wanted to add the node after its removal makes it a new one, whatever became of that job. */
-static bool decides_about(const json_t *job, const char *address) {
-        const JobKind *kind = job_kind_from_string(json_get_string(job, "kind"));
+static bool decides_about(const JobRecord *job, const void *node) {
+        Change change = change_of(job, node);
 
-        if (removes(job, address))
-                return streq(json_get_string(job, "state"), "succeeded");
-        return kind && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address);
+        return change == CHANGE_ADDS || (change == CHANGE_REMOVES && streq(job->state, "succeeded"));
 }
 
-static bool shows_member(const json_t *job, const char *address) {
-        const JobKind *kind = job_kind_from_string(json_get_string(job, "kind"));
-        const char *state = json_get_string(job, "state");
-
-        if (!streq(state, "succeeded") && !streq(state, "failed") && !json_get_string(job, "why_revert"))
+static bool shows_member(const JobRecord *job, const void *node) {
+        if (!streq(job->state, "succeeded") && !streq(job->state, "failed") && !job->why_revert)
                 return false;
 
-        return removes(job, address) ||
-               (kind && job_adds_members(kind) && json_has_string(json_object_get(job, "nodes"), address));
+        return change_of(job, node) != CHANGE_NONE;
 }
 
-bool address_was_member(const char *address) {
-        _cleanup_json_ json_t *job = newest_job(shows_member, address);
+bool address_was_member(const Work *w, const char *address) {
+        _cleanup_(job_record_done) JobRecord job = {};
 
-        return job;
+        return newest_job(shows_member, &(Node){ w, address }, &job);
 }
 
-static bool was_removed(const CnfNode *node) {
-        STRV_FOREACH (address, node->addresses) {
-                _cleanup_json_ json_t *job = newest_job(decides_about, *address);
+static bool was_removed(const CnfNode *of_cnf, const void *work) {
+        STRV_FOREACH (address, of_cnf->addresses) {
+                _cleanup_(job_record_done) JobRecord job = {};
+                const Node node = { work, *address };
 
-                if (job && removes(job, *address))
+                if (newest_job(decides_about, &node, &job) && change_of(&job, &node) == CHANGE_REMOVES)
                         return true;
         }
         return false;
@@ -62,7 +70,7 @@ int cnf_status_read(const Work *w, const char *path, char *const *members, CnfSt
         if (r < 0)
                 return r;
 
-        return inspect_cnf(&hosts, path, members, was_removed, ret);
+        return inspect_cnf(&hosts, path, members, was_removed, w, ret);
 }
 
 static int list_members(Work *w, EtcdMembers **ret) {

@@ -8,10 +8,8 @@
 #include "basic/error.h"
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
-#include "engine/cluster/data-check.h"
 #include "engine/gather.h"
-#include "engine/steps/all-members.h"
-#include "kinds/add/preflight.h"
+#include "engine/notes.h"
 
 #define GAIN_MIN (16 * MIB) /* and a tenth of the database */
 #define WAL_ROOM (128 * MIB)
@@ -30,7 +28,9 @@ uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts) {
         return (uint64_t) configured ?: QUOTA_DEFAULT;
 }
 
-static int leave_out_dead(Work *w, const View *v, char **reterr) {
+static int leave_out_dead(Work *w, Examined *x, char **reterr) {
+        View *v = &x->view;
+
         if (v->cluster.alarms && strstr(v->cluster.alarms, "CORRUPT")) {
                 _cleanup_free_ char *text = view_explain_alarms(v, /* by_address= */ true);
 
@@ -61,7 +61,7 @@ static int leave_out_dead(Work *w, const View *v, char **reterr) {
 static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
         uint64_t size = m->status.db_size, used = m->status.db_size_in_use;
 
-        if (w->request->force || w->request->compact || !fits_quota(size, defrag_quota(m, &h->facts)))
+        if (w->request->force || OPTIONS(w, defrag_options).compact || !fits_quota(size, defrag_quota(m, &h->facts)))
                 return true;
         return size >= used + GAIN_MIN && size - used >= size / 10;
 }
@@ -86,7 +86,7 @@ static int check_room(const Host *h, const ViewMember *m, char **reterr) {
 static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
         uint64_t quota = defrag_quota(m, &h->facts);
 
-        if (!w->request->compact && !fits_quota(m->status.db_size_in_use, quota))
+        if (!OPTIONS(w, defrag_options).compact && !fits_quota(m->status.db_size_in_use, quota))
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64
                            " MiB. That shrinks only if the keys' history is discarded: dhetcd defrag --compact",
@@ -134,75 +134,30 @@ static int check_quorum(Work *w, char **reterr) {
                     dead->address, alive, dead->address);
 }
 
-static int examine_members(Work *w, View *v, char **reterr) {
-        _cleanup_(host_facts_done) HostFacts own = {};
-        int r;
-
-        r = preflight_open(w, &own, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_list_members(w, &own, /* need_quorum= */ true, v, reterr);
-        if (r < 0)
-                return r;
-
-        r = all_members_plan(w, &own, v, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_query_members(w, v);
-        if (r < 0)
-                return r;
-
-        r = view_query_metrics(w, v);
-        if (r < 0)
-                return r;
-
-        r = leave_out_dead(w, v, reterr);
-        if (r < 0)
-                return r;
-
-        return all_members_describe(w, v, reterr);
-}
-
-static int defrag_probe_apply(void *world, char **reterr) {
-        _cleanup_(view_done) View v = {};
-        Work *w = world;
+static int check_hosts(Work *w, Examined *x, char **reterr) {
         int chosen, r;
 
-        r = examine_members(w, &v, reterr);
+        r = examine_require_hosts(w, x, reterr);
         if (r < 0)
                 return r;
 
-        chosen = choose_members(w, &v, reterr);
+        chosen = choose_members(w, &x->view, reterr);
         if (chosen < 0)
                 return chosen;
-        if (chosen == 0 && !v.cluster.alarms) {
+        if (chosen == 0 && !x->view.cluster.alarms) {
                 w->needless = LITTLE_GAIN;
                 return note_summary(w, reterr,
                                     "nothing was changed, because " LITTLE_GAIN
                                     ". To discard the keys' history first: dhetcd defrag --compact");
         }
 
-        r = chosen > 0 ? check_quorum(w, reterr) : 0;
-        if (r < 0)
-                return r;
-
-        r = all_members_judge(w, &v, reterr);
-        if (r < 0)
-                return r;
-
-        r = data_remember(w, reterr);
-        if (r < 0)
-                return r;
-
-        return work_save_plan(w, reterr);
+        if (chosen == 0)
+                return 0;
+        return check_quorum(w, reterr);
 }
 
-const Step step_defrag_probe = {
-        .name = "defrag-probe",
-        .title = "Checking the quorum, the disk space, and what each member would gain",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .refuses = true,
-        .apply = defrag_probe_apply,
+const Examination defrag_examination = {
+        .moment = MOMENT_MAINTENANCE,
+        .check_members = leave_out_dead,
+        .check_hosts = check_hosts,
 };

@@ -6,6 +6,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"
@@ -15,37 +16,31 @@
 #include "engine/recover/lost-host.h"
 #include "restore.h"
 
-typedef struct Probe {
-        HostFacts own;
-        View view;
-        bool from_backup; /* this host knows no cluster, so the members are the backup's */
-} Probe;
-
-static void probe_done(Probe *p) {
-        view_done(&p->view);
-        host_facts_done(&p->own);
+static RestoreState *state_of(const Work *w) {
+        return w->state;
 }
 
 /* ---- the members ---- */
 
 /* A client without a login still shows whether an etcd runs at an address. */
-static int assume_members_of_backup(Work *w, Probe *p, char **reterr) {
+static int assume_members_of_backup(Work *w, Examined *x, char **reterr) {
         int r;
 
-        if (!w->backup->has_manifest || !w->backup->package || !w->backup->manifest.cluster_id)
+        if (!restore_backup(w)->has_manifest || !restore_backup(w)->package || !restore_backup(w)->manifest.cluster_id)
                 return fail(reterr, -ENOENT,
                             "this host has no etcd configuration, and %s contains none. Use an archive from \"dhetcd "
                             "backup --export\", or let the installer create a cluster and restore into that",
-                            w->backup->path);
+                            restore_backup(w)->path);
 
-        p->from_backup = true;
-        view_cluster_done(&p->view.cluster);
-        FOREACH_ITEM (member, &w->backup->manifest, members) {
+        state_of(w)->members_of_backup = true;
+        view_cluster_done(&x->view.cluster);
+        FOREACH_ITEM (member, &restore_backup(w)->manifest, members) {
                 ViewMember *m;
 
-                if (w->backup->manifest.n_members > JOB_NODES_MAX || !member->name || !member->peer_url)
-                        return fail(reterr, -EBADMSG, "%s is damaged: its list of members is invalid", w->backup->path);
-                r = view_assume_member(&p->view, member->name, member->peer_url, NULL, &m);
+                if (restore_backup(w)->manifest.n_members > JOB_NODES_MAX || !member->name || !member->peer_url)
+                        return fail(reterr, -EBADMSG, "%s is damaged: its list of members is invalid",
+                                    restore_backup(w)->path);
+                r = view_assume_member(&x->view, member->name, member->peer_url, NULL, &m);
                 if (r < 0)
                         return r;
         }
@@ -56,34 +51,27 @@ static int assume_members_of_backup(Work *w, Probe *p, char **reterr) {
         return etcd_client_new(&(EtcdOptions){ .unverified = true, .cancel_fd = w->cancel_fd }, &w->etcd, reterr);
 }
 
-static int find_members(Work *w, Probe *p, char **reterr) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
+static int find_members(Work *w, Examined *x, char **reterr) {
         int r;
 
-        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        r = restore_open_backup(w, reterr);
         if (r < 0)
                 return r;
-        r = host_describe(own, CALL_TIMEOUT, &p->own, reterr);
-        if (r < 0)
-                return r;
-        if (p->own.config_error)
-                return fail(reterr, -EUCLEAN, "%s", p->own.config_error);
-        p->view.now = now_real();
-        if (!p->own.has_config && path_exists(DH_ROOT_CLIENT_DIR) == 0)
-                return assume_members_of_backup(w, p, reterr);
+        if (x->own.config_error)
+                return fail(reterr, -EUCLEAN, "%s", x->own.config_error);
+        x->view.now = now_real();
+        if (!x->own.has_config && path_exists(DH_ROOT_CLIENT_DIR) == 0)
+                return assume_members_of_backup(w, x, reterr);
 
-        r = work_seed_trust(w, &p->own, reterr);
+        r = examine_open_etcd(w, x, reterr);
         if (r < 0)
                 return r;
-        r = work_open_etcd(w, reterr);
+        r = view_list_members(w, &x->own, /* need_quorum= */ false, &x->view, reterr);
         if (r < 0)
                 return r;
-        r = view_list_members(w, &p->own, /* need_quorum= */ false, &p->view, reterr);
-        if (r < 0)
-                return r;
-        if (!p->view.cluster.list && !p->view.cluster.assumed)
-                return assume_members_of_backup(w, p, reterr);
-        return view_query_members(w, &p->view);
+        if (!x->view.cluster.list && !x->view.cluster.assumed)
+                return assume_members_of_backup(w, x, reterr);
+        return view_query_members(w, &x->view);
 }
 
 static int compare_names(const void *a, const void *b) {
@@ -91,13 +79,13 @@ static int compare_names(const void *a, const void *b) {
 }
 
 /* A node that is not known to vote is left out: a restored cluster has voters only. */
-static int plan_hosts(Work *w, Probe *p, char **reterr) {
+static int plan_hosts(Work *w, Examined *x, char **reterr) {
         unsigned number = 0;
         Host *h;
         int r;
 
-        qsort(p->view.cluster.members, p->view.cluster.n_members, sizeof(ViewMember), compare_names);
-        FOREACH_VIEW_MEMBER (m, &p->view) {
+        qsort(x->view.cluster.members, x->view.cluster.n_members, sizeof(ViewMember), compare_names);
+        FOREACH_VIEW_MEMBER (m, &x->view) {
                 if (!member_address(m) || address_check(m->address) < 0 || !m->peer_url)
                         return fail(reterr, -EUCLEAN, "the peer URL of the member %s has no IP address",
                                     member_label(m));
@@ -121,12 +109,12 @@ static int plan_hosts(Work *w, Probe *p, char **reterr) {
                 return fail(reterr, -EINVAL, "this host is not known to be a voting member; run the restore on one");
         if (h)
                 return 0;
-        if (p->from_backup)
+        if (state_of(w)->members_of_backup)
                 return fail(reterr, -EINVAL,
                             "this host has no etcd configuration, and none of the addresses of the backup's members. "
                             "Run the restore on a host that has one of them, or let the installer create a cluster and "
                             "restore into that");
-        return work_add_this_host(w, &p->own, &h, reterr);
+        return 0;
 }
 
 /* ---- who takes part ---- */
@@ -161,13 +149,13 @@ static size_t leave_silent_out(Work *w, View *v) {
         return n;
 }
 
-static int find_cluster_id(Work *w, const Probe *p, char **reterr) {
+static int find_cluster_id(Work *w, char **reterr) {
         const char *id = NULL;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 if (!h->facts.has_config)
                         continue;
-                if (p->from_backup)
+                if (state_of(w)->members_of_backup)
                         return fail(reterr, -EINVAL,
                                     "%s has an etcd configuration, and this host has none. Run the restore there",
                                     h->address);
@@ -183,16 +171,15 @@ static int find_cluster_id(Work *w, const Probe *p, char **reterr) {
                 id = h->facts.cluster_id;
         }
 
-        id = id ?: w->backup->manifest.cluster_id;
+        id = id ?: restore_backup(w)->manifest.cluster_id;
         if (!id || *id == '\0' || *id == '.' || strchr(id, '/'))
                 return fail(reterr, -ENOENT, "neither a member's link %s nor the backup names the cluster",
                             DH_ETCD_LATEST);
-        w->roster.cluster_id = strdup(id);
-        return w->roster.cluster_id ? 0 : -ENOMEM;
+        return roster_set_cluster_id(&w->roster, id);
 }
 
 static int plan_fresh_hosts(Work *w, View *v, char **reterr) {
-        bool same_cluster = streq(w->roster.cluster_id, w->backup->manifest.cluster_id);
+        bool same_cluster = streq(w->roster.cluster_id, restore_backup(w)->manifest.cluster_id);
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 ViewHost *host = view_host(v, h->address);
@@ -200,7 +187,7 @@ static int plan_fresh_hosts(Work *w, View *v, char **reterr) {
                 if (!host_is_fresh(w, h))
                         continue;
 
-                if (same_cluster && restore_package_number(w->backup, h->address) > 0) {
+                if (same_cluster && configuration_node_number(restore_backup(w), h->address) > 0) {
                         restore_say(w, "%s has no etcd configuration, and gets the backup's.", h->address);
                         host->role = ROLE_JOINING;
                 } else if (h->this_host)
@@ -239,13 +226,13 @@ static int check_locks(Work *w, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 const char *job = h->facts.lock.job;
 
-                if (job && !streq(job, w->request->rescue.job))
+                if (job && !streq(job, w->request->ends_job))
                         return fail(reterr, -EBUSY,
                                     "%s is locked by job %s of %s. If that job is stuck, run on its host (copy an "
                                     "exported backup there if it has none): dhetcd restore %s %s. If that host is "
                                     "lost, first run here: dhetcd recover --takeover %s",
-                                    h->address, job, h->facts.lock.coordinator ?: "?", w->request->rescue.snapshot, job,
-                                    job);
+                                    h->address, job, h->facts.lock.coordinator ?: "?",
+                                    OPTIONS(w, restore_options).backup, job, job);
         }
         return 0;
 }
@@ -259,24 +246,20 @@ static size_t count_possible_voters(const View *v) {
         return n;
 }
 
-static int examine_hosts(Work *w, Probe *p, char **reterr) {
-        size_t possible = count_possible_voters(&p->view), voters = work_members(w) + possible, silent;
-        View *v = &p->view;
+static int examine_hosts(Work *w, Examined *x, char **reterr) {
+        size_t possible = count_possible_voters(&x->view), voters = work_members(w) + possible, silent;
+        View *v = &x->view;
         int r;
 
-        r = view_gather_hosts(w, DETAIL_EXAMINE, v);
-        if (r < 0)
-                return r;
-
         silent = leave_silent_out(w, v) + possible;
-        if (silent > voters / 2 && !w->request->rescue.others_are_off)
+        if (silent > voters / 2 && !OPTIONS(w, restore_options).others_are_off)
                 return fail(reterr, -EHOSTUNREACH,
                             "%zu of %zu members do not answer. If they are only unreachable from this host, they would "
                             "continue as a second cluster. Bring them back, or make sure that they are off and add "
                             "--others-are-off",
                             silent, voters);
 
-        r = find_cluster_id(w, p, reterr);
+        r = find_cluster_id(w, reterr);
         if (r < 0)
                 return r;
         r = plan_fresh_hosts(w, v, reterr);
@@ -290,10 +273,9 @@ static int examine_hosts(Work *w, Probe *p, char **reterr) {
         if (r < 0)
                 return r;
 
-        v->job.id = w->job;
         v->job.from_backup = true;
-        v->job.backup_bytes = w->backup->bytes;
-        return judge(w, v, MOMENT_RESTORE, reterr);
+        v->job.backup_bytes = restore_backup(w)->bytes;
+        return 0;
 }
 
 /* Clients that work now must work afterwards, or the job ends as failed; but for those that the plan has named. */
@@ -301,7 +283,7 @@ static int take_baseline(Work *w, View *v) {
         _cleanup_(findings_done) Findings findings = {};
         int r;
 
-        if (v->cluster.source != LIST_OF_QUORUM || w->backup->locked_out)
+        if (v->cluster.source != LIST_OF_QUORUM || restore_backup(w)->locked_out)
                 return 0;
 
         r = view_gather_survey(w, 0, v);
@@ -315,56 +297,32 @@ static int take_baseline(Work *w, View *v) {
         return 0;
 }
 
-static int restore_probe_apply(void *world, char **reterr) {
-        _cleanup_(probe_done) Probe p = {};
-        Work *w = world;
+static int conclude(Work *w, Examined *x, char **reterr) {
         int r;
 
-        r = proof_open_backup(w, w->request->rescue.snapshot, reterr);
-        if (r < 0)
-                return r;
-        r = find_members(w, &p, reterr);
-        if (r < 0)
-                return r;
-        r = plan_hosts(w, &p, reterr);
-        if (r < 0)
-                return r;
-        r = examine_hosts(w, &p, reterr);
-        if (r < 0)
-                return r;
-        r = restore_prepare(w, &p.view, &p.own, reterr);
+        r = restore_prepare(w, &x->view, &x->own, reterr);
         if (r < 0)
                 return r;
 
-        w->db_size = view_db_size(&p.view);
-        if (p.view.cluster.source != LIST_OF_QUORUM)
+        if (x->view.cluster.source != LIST_OF_QUORUM)
                 restore_say(w,
                             "No quorum is reachable from this host, so the current data cannot be saved as a backup.");
         restore_say(w, "Each member's current data is kept beside its data directory, and is never deleted.");
         if (!w->transaction)
                 return 0;
 
-        r = take_baseline(w, &p.view);
+        r = take_baseline(w, &x->view);
         if (r < 0)
                 return r;
-        r = work_set_voters(w);
-        if (r < 0)
-                return r;
-        return work_save_plan(w, reterr);
+        return work_set_voters(w);
 }
 
-static void restore_probe_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
-        f->seconds = 3 + (unsigned) (w->backup->bytes >> 26);
-        f->why = "nothing is changed before the backup is verified";
-}
-
-const Step step_restore_probe = {
-        .name = "restore-probe",
-        .title = "Checking every host, and verifying the backup",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .foresee = restore_probe_foresee,
-        .refuses = true,
-        .apply = restore_probe_apply,
+const Examination restore_examination = {
+        .moment = MOMENT_RESTORE,
+        .flags = EXAMINE_MENDS,
+        .detail = DETAIL_EXAMINE,
+        .list_members = find_members,
+        .choose_hosts = plan_hosts,
+        .check_hosts = examine_hosts,
+        .conclude = conclude,
 };

@@ -4,14 +4,18 @@
  * once it has data, so nobody gains anything by it: it is done only where restart=always asks for the page to the
  * letter. */
 
+#include "add.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
-#include "steps.h"
+
+static bool is_requested(const Work *w) {
+        return streq(OPTIONS(w, add_options).restart ?: w->config->restart, "always");
+}
 
 static int restart_check(void *world, char **reterr) {
         const Work *w = world;
 
-        return w->request->restart_always ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
+        return is_requested(w) ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
 }
 
 static bool wanted(Work *w, const Host *h) {
@@ -25,11 +29,11 @@ static int restart_apply(void *world, char **reterr) {
 static void restart_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = !w->request->restart_always;
-        f->restarts = w->request->restart_always ? CHANGES_MEMBERS | CHANGES_NEW : 0;
-        f->why = w->request->restart_always ? "restart=always: one at a time; the leader comes last, after it has "
-                                              "transferred the leadership"
-                                            : "a running etcd does not read the changed files";
+        f->skipped = !is_requested(w);
+        f->restarts = is_requested(w) ? CHANGES_MEMBERS | CHANGES_NEW : 0;
+        f->why = is_requested(w) ? "restart=always: one at a time; the leader comes last, after it has "
+                                   "transferred the leadership"
+                                 : "a running etcd does not read the changed files";
 }
 
 const Step step_restart = {

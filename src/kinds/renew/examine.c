@@ -6,10 +6,9 @@
 #include "basic/error.h"
 #include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
-#include "engine/cluster/data-check.h"
 #include "engine/gather.h"
-#include "engine/steps/all-members.h"
-#include "kinds/add/preflight.h"
+#include "engine/notes.h"
+#include "engine/steps/choose-hosts.h"
 #include "renew.h"
 
 #define EXPIRY_MARGIN (15 * 60 * USEC_PER_SEC) /* a certificate must not expire between two restarts */
@@ -49,9 +48,7 @@ static const Host *find_expired(const Work *w) {
 }
 
 bool renewal_is_expired(const Work *w) {
-        if (w->transaction)
-                return renewal_noted(w, RENEWAL_EXPIRED) || w->roster.decided;
-        return find_expired(w);
+        return NOTES(w, renew_notes).expired || w->roster.decided;
 }
 
 /* ---- without a member list ---- */
@@ -89,7 +86,7 @@ static int plan_configured_members(Work *w, const HostFacts *own, char **reterr)
                         return r;
                 h->role = ROLE_MEMBER;
         }
-        return preflight_complete_roster(w, own, reterr);
+        return choose_this_host(w, own, reterr);
 }
 
 static bool names_the_roster(const Work *w, const HostFacts *facts) {
@@ -125,56 +122,47 @@ static int check_restartable(const Work *w, bool listed, char **reterr) {
 
 /* ---- the members ---- */
 
-static int plan_without_list(Work *w, const HostFacts *own, View *v, char **reterr) {
+static int plan_without_list(Work *w, Examined *x, char **reterr) {
         int r;
 
-        r = plan_configured_members(w, own, reterr);
+        r = plan_configured_members(w, &x->own, reterr);
         if (r < 0)
                 return r;
 
-        return all_members_describe(w, v, reterr);
+        r = view_gather_hosts(w, DETAIL_FACTS, &x->view);
+        if (r < 0)
+                return r;
+
+        return examine_require_hosts(w, x, reterr);
 }
 
-static int plan_with_list(Work *w, const HostFacts *own, View *v, char **reterr) {
-        int r;
-
-        r = all_members_plan(w, own, v, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_query_members(w, v);
-        if (r < 0)
-                return r;
-
-        r = all_members_describe(w, v, reterr);
-        if (r < 0)
-                return fail_prefix(
-                        reterr, r,
-                        "a renewal needs the host of every member (if one is permanently lost: dhetcd remove ADDRESS)");
-        return 0;
-}
-
-static int plan_members(Work *w, View *v, char **reterr) {
-        _cleanup_(host_facts_done) HostFacts own = {};
+/* Only expired certificates excuse a missing member list. The roster then comes from config.yaml. */
+static int list_members(Work *w, Examined *x, char **reterr) {
         _cleanup_free_ char *silence = NULL, *why = NULL;
         int listed, r;
 
-        r = preflight_open(w, &own, reterr);
+        r = examine_open_etcd(w, x, reterr);
         if (r < 0)
                 return r;
 
-        listed = view_list_members(w, &own, /* need_quorum= */ true, v, &silence);
+        listed = view_list_members(w, &x->own, /* need_quorum= */ true, &x->view, &silence);
         if (listed == -ECANCELED || listed == -ENOMEM)
                 return listed;
         if (listed >= 0)
-                return plan_with_list(w, &own, v, reterr);
+                return 0;
 
-        r = plan_without_list(w, &own, v, &why);
+        r = plan_without_list(w, x, &why);
         if (r < 0)
                 return fail(reterr, r, "%s; and %s", error_text(why, r), error_text(silence, listed));
         if (!find_expired(w))
                 return fail(reterr, listed, "%s", error_text(silence, listed));
         return 0;
+}
+
+static int choose_hosts(Work *w, Examined *x, char **reterr) {
+        if (!x->view.cluster.list)
+                return 0;
+        return choose_all_members(w, x, reterr);
 }
 
 static int check_all_work(const Work *w, const View *v, char **reterr) {
@@ -192,15 +180,11 @@ static int check_all_work(const Work *w, const View *v, char **reterr) {
 
 /* ---- what the operator should know ---- */
 
-static int note_flag(Work *w, const char *note, char **reterr) {
-        return w->transaction ? txn_remember(w->transaction, note, json_true(), reterr) : 0;
-}
-
 static int check_first_phase(Work *w, bool expired, char **reterr) {
-        _cleanup_json_ json_t *first = NULL;
+        _cleanup_(first_phase_done) FirstPhase first = {};
         int r;
 
-        if (expired && w->request->pauses)
+        if (expired && OPTIONS(w, renew_options).pauses)
                 return fail(reterr, -EKEYEXPIRED,
                             "a member's certificate has expired, or will within minutes, so the members cannot be "
                             "restarted one at a time for a first phase. See: dhetcd plan renew");
@@ -208,24 +192,24 @@ static int check_first_phase(Work *w, bool expired, char **reterr) {
         r = first_phase_find(w, &first, reterr);
         if (r < 0)
                 return r;
-        if (r == 0 && w->request->resumes)
+        if (r == 0 && OPTIONS(w, renew_options).resumes)
                 return fail(reterr, -ENOENT,
                             "this host has not done the first phase of a renewal for the current members. Run the "
                             "command on the host that did, or start over: dhetcd renew");
         if (r == 0)
-                return w->request->force ? note_flag(w, RENEWAL_FORCED, reterr) : 0;
-        if (!w->request->resumes && !expired)
+                return w->request->force ? NOTE(w, renew_notes, forced, true, reterr) : 0;
+        if (!OPTIONS(w, renew_options).resumes && !expired)
                 return fail(reterr, -EALREADY,
                             "job %s has done the first phase of a renewal. Once all clients have the new files: dhetcd "
                             "renew --continue. To start over instead, remove " FIRST_PHASE_RECORD,
-                            json_get_string(first, "job") ?: "?");
-        if (w->request->force || json_is_true(json_object_get(first, "force"))) {
-                r = note_flag(w, RENEWAL_FORCED, reterr);
+                            first.job ?: "?");
+        if (w->request->force || first.force) {
+                r = NOTE(w, renew_notes, forced, true, reterr);
                 if (r < 0)
                         return r;
         }
 
-        return note_flag(w, RENEWAL_RESUMED, reterr);
+        return NOTE(w, renew_notes, resumed, true, reterr);
 }
 
 static int announce(Work *w, const Host *expired) {
@@ -245,12 +229,12 @@ static int announce(Work *w, const Host *expired) {
         if (outside && expired)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "If the generator creates a new CA, the clients on %s need new files afterwards", outside);
-        else if (outside && !w->request->resumes && !w->transaction)
+        else if (outside && !OPTIONS(w, renew_options).resumes && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "If the generator creates a new CA, the job ends after its first phase: the clients on %s "
                            "have to learn that CA first",
                            outside);
-        else if (!expired && !w->request->resumes && !w->request->pauses && !w->transaction)
+        else if (!expired && !OPTIONS(w, renew_options).resumes && !OPTIONS(w, renew_options).pauses && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "If the generator creates a new CA, Deephaven processes that are running may be unable to "
                            "connect again until they are restarted. To restart them before the members change: dhetcd "
@@ -258,61 +242,43 @@ static int announce(Work *w, const Host *expired) {
         return 0;
 }
 
-static int check_cluster(Work *w, const View *v, bool expired, char **reterr) {
+static int check_hosts(Work *w, Examined *x, char **reterr) {
+        bool expired = find_expired(w);
         int r;
 
+        r = examine_require_hosts(w, x, reterr);
+        if (r < 0)
+                return fail_prefix(
+                        reterr, r,
+                        "a renewal needs the host of every member (if one is permanently lost: dhetcd remove ADDRESS)");
+
         if (expired)
-                r = check_restartable(w, v->cluster.list, reterr);
+                r = check_restartable(w, x->view.cluster.list, reterr);
         else
-                r = check_all_work(w, v, reterr);
+                r = check_all_work(w, &x->view, reterr);
         if (r < 0)
                 return r;
 
-        r = expired ? note_flag(w, RENEWAL_EXPIRED, reterr) : 0;
-        if (r < 0)
-                return r;
-
-        return v->cluster.list ? data_remember(w, reterr) : 0;
+        if (expired) {
+                r = NOTE(w, renew_notes, expired, true, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return check_first_phase(w, expired, reterr);
 }
 
-static int renew_probe_apply(void *world, char **reterr) {
-        _cleanup_(view_done) View v = {};
-        const Host *expired;
-        Work *w = world;
-        int r;
-
-        r = plan_members(w, &v, reterr);
-        if (r < 0)
-                return r;
-
-        expired = find_expired(w);
-        r = check_cluster(w, &v, expired, reterr);
-        if (r < 0)
-                return r;
-
-        r = check_first_phase(w, expired, reterr);
-        if (r < 0)
-                return r;
-
-        r = all_members_judge(w, &v, reterr);
-        if (r < 0)
-                return r;
-
+static int conclude(Work *w, Examined *x, char **reterr) {
         /* What fails because of the old certificates has to work with the new ones. */
-        if (expired)
+        if (renewal_is_expired(w))
                 (void) json_object_clear(w->roster.baseline);
 
-        r = announce(w, expired);
-        if (r < 0)
-                return r;
-
-        return work_save_plan(w, reterr);
+        return announce(w, find_expired(w));
 }
 
-const Step step_renew_probe = {
-        .name = "renew-probe",
-        .title = "Checking the members, their certificates and their clients",
-        .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
-        .refuses = true,
-        .apply = renew_probe_apply,
+const Examination renew_examination = {
+        .moment = MOMENT_MAINTENANCE,
+        .list_members = list_members,
+        .choose_hosts = choose_hosts,
+        .check_hosts = check_hosts,
+        .conclude = conclude,
 };

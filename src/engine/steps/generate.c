@@ -9,8 +9,9 @@
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
 #include "engine/hosts.h"
-#include "engine/steps/nodes.h"
-#include "engine/steps/steps.h"
+#include "generate.h"
+#include "nodes.h"
+#include "steps.h"
 
 static char *generated_path(const Work *w) {
         return format("%s/%s/package/dh_etcd_config.tgz", DHETCD_HOST_DIR, w->job);
@@ -166,3 +167,25 @@ const Step step_generate = {
         .foresee = generate_foresee,
         .apply = generate_apply,
 };
+
+int deliver_package(Work *w, Host *h, char **reterr) {
+        _cleanup_free_ char *path = work_package_path(w), *data = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        size_t size;
+        int r;
+
+        r = path ? read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size) : -ENOMEM;
+        if (r < 0)
+                return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
+        r = digest_bytes(data, size, digest);
+        if (r >= 0)
+                r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);
+        explicit_bzero(data, size);
+        return r;
+}
+
+void lacking_done(Lacking *l) {
+        certificates_done(&l->peers);
+        certificates_done(&l->users);
+        certificates_done(&l->unproven);
+}

@@ -6,8 +6,6 @@
 #include "engine/judge.h"
 #include "engine/retry.h"
 
-#define GATE_TIMEOUT (10 * USEC_PER_SEC) /* a member that is restarted is back by then */
-
 typedef struct Gate {
         Moment moment;
         SurveyFlags flags;
@@ -38,16 +36,8 @@ static int try_gate(Work *w, void *userdata, char **reterr) {
         return judge(w, &v, gate->moment, reterr);
 }
 
-static int pass(Work *w, Gate gate, char **reterr) {
+int gate_pass(Work *w, Moment moment, SurveyFlags survey, char **reterr) {
         const Retry retry = { .timeout = GATE_TIMEOUT, .interval = USEC_PER_SEC, .announce = true };
 
-        return work_retry(w, &retry, try_gate, &gate, reterr);
-}
-
-int gate_pass(Work *w, char **reterr) {
-        return pass(w, (Gate){ MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES }, reterr);
-}
-
-int gate_pass_maintained(Work *w, char **reterr) {
-        return pass(w, (Gate){ MOMENT_MAINTAINED }, reterr);
+        return work_retry(w, &retry, try_gate, &(Gate){ moment, survey }, reterr);
 }

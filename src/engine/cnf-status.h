@@ -3,8 +3,8 @@
 
 /* cluster.cnf as a job sees it, with what the earlier jobs of this host have added and removed. */
 
-#include "engine/work.h"
 #include "inspect/cnf-compare.h"
+#include "work.h"
 
 /* inspect_cnf() with all hosts of the roster. */
 int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
@@ -14,4 +14,4 @@ bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 int member_addresses(Work *w, char ***ret) _must_check_;
 
 /* Returns whether a job of this host has ever made that node a member, or removed it. */
-bool address_was_member(const char *address);
+bool address_was_member(const Work *w, const char *address);

@@ -5,12 +5,12 @@
 
 #include "left-to-do.h"
 
+#include <assert.h>
+
 #include "basic/fs.h"
+#include "basic/names.h"
 #include "cnf-status.h"
-#include "engine/steps/steps.h"
-#include "install.h"
-#include "kinds/plans.h"
-#include "kinds/remove/remove.h"
+#include "notes.h"
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 
@@ -19,7 +19,8 @@ typedef struct Site {
         char *dir;        /* the installer's folder; NULL if unknown */
         CnfStatus edited; /* its cluster.cnf; no nodes if that is not on this host */
         CnfStatus installed;
-        json_t *left;
+        Aftermath job;
+        Tasks left;
 } Site;
 
 static void site_done(Site *s) {
@@ -27,47 +28,50 @@ static void site_done(Site *s) {
         free(s->dir);
         cnf_status_done(&s->edited);
         cnf_status_done(&s->installed);
-        json_decref(s->left);
+        tasks_done(&s->left);
 }
 
-/* Takes both strings. */
-static void leave(Site *s, const char *id, char *text, char *command) {
-        (void) json_array_append_new(s->left, json_pack("{ss ss ss?}", "id", id, "text", text, "command", command));
-        free(text);
-        free(command);
+void tasks_done(Tasks *tasks) {
+        pool_free(tasks->pool);
+}
+
+void tasks_add(Tasks *tasks, const char *id, char *text, char *command) {
+        LeftTask task = { .id = id };
+
+        assert(tasks->n < TASKS_MAX);
+
+        task.text = pool_take(&tasks->pool, text);
+        task.command = pool_take(&tasks->pool, command);
+        if (task.text)
+                tasks->items[tasks->n++] = task;
+}
+
+int tasks_report(Work *w, const Tasks *tasks, char **reterr) {
+        for (const LeftTask *task = tasks->items; task < tasks->items + tasks->n; task++)
+                log_event(EVENT_LEFT_TO_DO, LOG_NOTICE, &(EventContext){ .job = w->job }, "Left to do: %s%s%s",
+                          task->text, task->command ? ": " : "", task->command ?: "");
+
+        return NOTE_LIST(w, job_notes, left, tasks->items, tasks->n, reterr);
 }
 
 static void read_site(const Work *w, Site *s) {
         _cleanup_free_ char *path = NULL;
 
         (void) (cnf_status_read(w, CNF_INSTALLED, s->members, &s->installed) < 0);
-        s->dir = copy_or_null(w->request->install.dir) ?: find_installer_dir();
+        s->dir = copy_or_null(s->job.installer_dir) ?: find_installer_dir();
         path = s->dir ? format("%s/" CNF_FILE, s->dir) : NULL;
         if (path)
                 (void) (cnf_status_read(w, path, s->members, &s->edited) < 0);
 }
 
-/* A worker that recovers the rollback of a job that had succeeded knows that from the job's last step. */
-static bool is_reverted(const Work *w) {
-        if (!txn_is_back(w->transaction))
-                return false;
-        return w->revert == REVERT_GOES || (!w->taken_over_from && work_was_begun(w, &step_unlock, 0));
-}
-
-static bool changed_members(Work *w) {
-        const Request *request = w->request;
+static bool changed_members(const Work *w) {
+        const JobKind *kind = w->request->kind;
 
         if (txn_is_back(w->transaction))
-                return is_reverted(w) || replace_removed_dead(w);
-        if (request->kind == &kind_rescue)
-                return true;
-        if (request->kind == &kind_restore)
-                return work_old_member(w) != NULL;
-        return !w->present && (job_adds_members(request->kind) || request->kind->removes);
-}
-
-static bool restored_backup(const Work *w) {
-        return w->request->kind->leaves_out && w->request->rescue.snapshot && !txn_is_back(w->transaction);
+                return work_is_reverted(w);
+        if (kind->leaves_out)
+                return work_old_member(w);
+        return !w->needless && (job_adds_members(kind) || kind->removes);
 }
 
 /* ---- cluster.cnf ---- */
@@ -82,24 +86,24 @@ static void leave_missing(Site *s, const CnfStatus *cnf) {
         if (!hosts || !names)
                 return;
         if (cnf->unresolved)
-                leave(s, "cnf-check",
-                      format("Check that cluster.cnf has %s as etcd nodes%s; its names %s do not resolve here", hosts,
-                             where(s), names),
-                      cnf_command("show", s->dir, NULL));
+                tasks_add(&s->left, "cnf-check",
+                          format("Check that cluster.cnf has %s as etcd nodes%s; its names %s do not resolve here",
+                                 hosts, where(s), names),
+                          cnf_command("show", s->dir, NULL));
         else
-                leave(s, "cnf-add", format("Add %s to cluster.cnf%s", hosts, where(s)),
-                      cnf_command("add", s->dir, cnf->missing));
+                tasks_add(&s->left, "cnf-add", format("Add %s to cluster.cnf%s", hosts, where(s)),
+                          cnf_command("add", s->dir, cnf->missing));
 }
 
 static void leave_surplus(Site *s, char *const *surplus, const char *condition) {
         _cleanup_free_ char *hosts = strv_join(surplus, ", ");
 
         if (surplus && hosts)
-                leave(s, "cnf-remove",
-                      format("Remove %s from the etcd nodes of cluster.cnf%s%s; use --all-roles for a host that is "
-                             "permanently gone",
-                             hosts, where(s), condition),
-                      cnf_command("remove", s->dir, surplus));
+                tasks_add(&s->left, "cnf-remove",
+                          format("Remove %s from the etcd nodes of cluster.cnf%s%s; use --all-roles for a host that is "
+                                 "permanently gone",
+                                 hosts, where(s), condition),
+                          cnf_command("remove", s->dir, surplus));
 }
 
 /* The job's own record does not say "succeeded" yet, so what it has removed is among the others. */
@@ -110,7 +114,7 @@ static bool removed_by_job(Work *w, const CnfStatus *cnf, const char *label) {
                 return false;
         if (w->request->old && strv_contains(node->addresses, w->request->old))
                 return true;
-        if (is_reverted(w))
+        if (work_is_reverted(w))
                 STRV_FOREACH (address, w->request->nodes)
                         if (strv_contains(node->addresses, *address))
                                 return true;
@@ -122,8 +126,8 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
         _cleanup_free_ char *hosts = NULL;
 
         if (cnf->has_errors) {
-                leave(s, "cnf-check", format("Correct the errors of cluster.cnf%s", where(s)),
-                      cnf_command("check", s->dir, NULL));
+                tasks_add(&s->left, "cnf-check", format("Correct the errors of cluster.cnf%s", where(s)),
+                          cnf_command("check", s->dir, NULL));
                 return;
         }
         if (cnf->missing)
@@ -140,10 +144,10 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
                 return;
 
         hosts = strv_join(others, " ");
-        if (hosts && w->request->install.expects)
-                leave(s, "add",
-                      strdup("Add the new nodes of cluster.cnf to the cluster, best after \"dhetcd rehearse\""),
-                      format("dhetcd add %s", hosts));
+        if (hosts && s->job.installer_awaits_nodes)
+                tasks_add(&s->left, "add",
+                          strdup("Add the new nodes of cluster.cnf to the cluster, best after \"dhetcd rehearse\""),
+                          format("dhetcd add %s", hosts));
         else
                 leave_surplus(s, others, ", unless you add them to the cluster first");
 }
@@ -165,11 +169,12 @@ static char *commands_of_request(const Work *w) {
 }
 
 static void leave_unknown_cnf(const Work *w, Site *s) {
-        leave(s, "cnf-check",
-              format("%s. On the host that has the installer, make the members the etcd nodes of cluster.cnf, and run "
-                     "the installer, which updates the clients of other hosts",
-                     s->members ? "This host has no readable " CNF_INSTALLED : "The member list could not be read"),
-              commands_of_request(w));
+        tasks_add(&s->left, "cnf-check",
+                  format("%s. On the host that has the installer, make the members the etcd nodes of cluster.cnf, and "
+                         "run "
+                         "the installer, which updates the clients of other hosts",
+                         s->members ? "This host has no readable " CNF_INSTALLED : "The member list could not be read"),
+                  commands_of_request(w));
 }
 
 /* ---- the installer and the clients ---- */
@@ -196,19 +201,19 @@ static void leave_installer(Site *s, const char *outside) {
                         "Until then the clients on %s, which this job has not updated, have the old list of members",
                         outside);
         if (s->dir)
-                leave(s, "installer", format("Run the installer%s", where(s)),
-                      format("dhetcd install --installer-dir='%s'", s->dir));
+                tasks_add(&s->left, "installer", format("Run the installer%s", where(s)),
+                          format("dhetcd install --installer-dir='%s'", s->dir));
         else
-                leave(s, "installer", strdup("Copy " CNF_INSTALLED " to the installer's folder, and run the installer"),
-                      NULL);
+                tasks_add(&s->left, "installer",
+                          strdup("Copy " CNF_INSTALLED " to the installer's folder, and run the installer"), NULL);
         if (why)
-                leave(s, "clients", TAKE_PTR(why), NULL);
+                tasks_add(&s->left, "clients", TAKE_PTR(why), NULL);
 }
 
 static void find_left(Work *w, Site *s, bool changed) {
         const CnfStatus *cnf = s->edited.nodes ? &s->edited : &s->installed;
         _cleanup_free_ char *outside = NULL;
-        bool installer_ran = install_is_complete(w) && !txn_is_back(w->transaction);
+        bool installer_ran = s->job.installer_ran;
 
         if (changed && !installer_ran)
                 outside = hosts_outside(w, s);
@@ -218,44 +223,33 @@ static void find_left(Work *w, Site *s, bool changed) {
         if (cnf->nodes && !installer_ran) {
                 leave_cnf(w, s, cnf);
                 /* After a rollback the installed file may still be right, and then nothing is to be installed. */
-                if (outside || cnf_status_differs(&s->installed) || w->request->install.expects ||
+                if (outside || cnf_status_differs(&s->installed) || s->job.installer_awaits_nodes ||
                     (changed && !s->installed.nodes))
                         leave_installer(s, outside);
         }
-        if (restored_backup(w))
-                leave(s, "restart",
-                      strdup("Deephaven's processes must be restarted on every host: their logins, watches and cached "
-                             "data are from before the restore"),
-                      NULL);
+        if (s->job.restored_backup)
+                tasks_add(&s->left, "restart",
+                          strdup("Deephaven's processes must be restarted on every host: their logins, watches and "
+                                 "cached "
+                                 "data are from before the restore"),
+                          NULL);
         else if (changed)
-                leave(s, "restart",
-                      strdup("Deephaven processes that are running may have to be restarted to see the new list of "
-                             "members"),
-                      NULL);
+                tasks_add(&s->left, "restart",
+                          strdup("Deephaven processes that are running may have to be restarted to see the new list of "
+                                 "members"),
+                          NULL);
 }
 
 void left_to_do_report(Work *w) {
-        bool changed = changed_members(w), back = txn_is_back(w->transaction);
-        bool edited_cnf = w->request->kind == &kind_grow && work_was_begun(w, &step_install, 0);
-        bool awaits_nodes = w->request->install.expects && !back && !install_is_complete(w);
-        _cleanup_(site_done) Site s = {};
-        EventContext context = { .job = w->job };
-        json_t *item;
-        size_t i;
+        _cleanup_(site_done) Site s = { .job.changed_members = changed_members(w) };
 
-        if (!changed && !edited_cnf && !awaits_nodes && !restored_backup(w))
+        if (w->plan->describe_aftermath)
+                w->plan->describe_aftermath(w, &s.job);
+        if (!s.job.changed_members && !s.job.edited_cnf && !s.job.installer_awaits_nodes && !s.job.restored_backup)
                 return;
 
-        s.left = json_array();
         if (member_addresses(w, &s.members) >= 0)
                 read_site(w, &s);
-        find_left(w, &s, changed);
-
-        (void) (txn_remember(w->transaction, "left", json_incref(s.left), NULL) < 0); /* the journal has it too */
-        json_array_foreach (s.left, i, item) {
-                const char *command = json_get_string(item, "command");
-
-                log_event(EVENT_LEFT_TO_DO, LOG_NOTICE, &context, "Left to do: %s%s%s", json_get_string(item, "text"),
-                          command ? ": " : "", command ?: "");
-        }
+        find_left(w, &s, s.job.changed_members);
+        (void) (tasks_report(w, &s.left, NULL) < 0); /* the journal has them in any case */
 }

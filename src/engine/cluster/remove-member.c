@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "remove-member.h"
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "cluster.h"
+
+/* Returns 1 if the node is in the member list, as `ret`; else 0. A member at its address that this job did not add is
+ * somebody else's, and stays; if it is the one that the job replaces in place, the node is not in the list. A learner
+ * whose ID was never received is ours: the answer was lost. */
+static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, char **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        const EtcdMember *found;
+        const Host *old = work_old_member(w);
+        int r = cluster_members(w, &members, reterr);
+
+        if (r < 0)
+                return r;
+        found = etcd_members_find_id(members, h->member_id) ?: etcd_members_find_peer(members, h->peer_url);
+        if (!found || (old && old != h && old->member_id == found->id))
+                return 0;
+        *ret = (EtcdMember){ .id = found->id, .learner = found->learner };
+        if (found->id == h->member_id || (h->member_id == 0 && found->learner))
+                return 1;
+        return !insist ? 0
+                       : fail(reterr, -EPERM,
+                              "%s is in the member list as %" PRIx64
+                              ", but this job did not add it, and leaves it alone. Remove it with \"etcdctl.sh member "
+                              "remove %" PRIx64 "\", then run \"dhetcd recover %s\"",
+                              h->address, found->id, found->id, w->job);
+}
+
+static int ask_to_remove(Work *w, const Host *voter, void *userdata, char **reterr) {
+        const EtcdMember *m = userdata;
+
+        return etcd_member_remove(w->etcd, voter->client_url, m->id, ETCD_TIMEOUT, reterr);
+}
+
+static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
+        Host *leader;
+        int r = cluster_leader(w, &leader, reterr);
+
+        if (r >= 0 && leader == h) {
+                r = cluster_hand_over(w, leader, reterr);
+                return r < 0 ? r : -EAGAIN;
+        }
+        if (r >= 0)
+                r = cluster_change(w, h, ask_to_remove, m, reterr);
+        return r == -ENOENT ? 0 : r;
+}
+
+int cluster_remove_member(Work *w, Host *h, bool insist, char **reterr) {
+        uint64_t deadline = now_boot() + REMOVE_TIMEOUT;
+
+        for (;;) {
+                _cleanup_free_ char *why = NULL;
+                EtcdMember m;
+                int r = find_node(w, h, insist, &m, reterr);
+
+                if (r <= 0)
+                        return r;
+                work_progress(w, "removing the %s %s from the cluster", m.learner ? "learner" : "voter", h->address);
+                r = remove_once(w, h, &m, &why);
+                if (r < 0 && (now_boot() >= deadline || work_sleep(w, POLL_INTERVAL) == -ESHUTDOWN))
+                        return fail(reterr, r, "%s", error_text(why, r));
+        }
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What a job leaves for the operator. */
+
+#include "protocol/job-notes.h"
+#include "work.h"
+
+/* How the job leaves the installation. The engine fills it in by the traits, and Plan.describe_aftermath adds to it. */
+typedef struct Aftermath {
+        bool changed_members, restored_backup, edited_cnf;
+        bool installer_ran;          /* to its end, with the present members */
+        bool installer_awaits_nodes; /* it was to run only up to its check of the members */
+        const char *installer_dir;   /* NULL: the job does not know it */
+} Aftermath;
+
+/* At the end of a job: finds what is left to do about cluster.cnf, the installer and the clients. It cannot fail the
+ * job. */
+void left_to_do_report(Work *w);
+
+#define TASKS_MAX 8U
+
+typedef struct Tasks {
+        Pool *pool;
+        LeftTask items[TASKS_MAX]; /* in the order in which they are to be done */
+        size_t n;
+} Tasks;
+
+void tasks_done(Tasks *tasks);
+
+/* Takes both strings; `command` may be NULL. */
+void tasks_add(Tasks *tasks, const char *id, char *text, char *command);
+
+/* Logs the tasks, and keeps them in the job's log. */
+int tasks_report(Work *w, const Tasks *tasks, char **reterr) _must_check_;

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The job's side of stopping a member. Its host blocks the start, and later starts the units that stopped with it. */
+
+#include "work.h"
+
+/* Names the units that systemd will stop together with a member, from the roster's facts. */
+void member_announce_dependents(Work *w);
+
+/* For a member that has left the cluster: stops and disables its etcd, and moves its data aside. The job must have
+ * locked the host. */
+#define MEMBER_RETIRE_STEP "remove-stop" /* names the calls, and the folder of the data */
+int member_retire(Work *w, Host *h, char **reterr) _must_check_;

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "notes.h"
+
+#include <pthread.h>
+
+/* clang-format off */
+DEFINE_RECORD(KnownKey, known_key,
+        FIELD(key),
+        FIELD(revision));
+
+DEFINE_RECORD(EngineNotes, engine_notes,
+        FIELD_RECORD(known_key, known_key, .key = "known-key"),
+        FIELD(failed_checks, .key = "failed-checks"),
+        FIELD(failed_checks_of_rollback, .key = "failed-checks-of-rollback"),
+        FIELD(relayed),
+        FIELD(fencing),
+        FIELD(fenced));
+/* clang-format on */
+
+struct Notes {
+        pthread_mutex_t mutex; /* for the pool */
+        Pool *pool;
+        json_t *of_probe;
+};
+
+Notes *notes_new(void) {
+        Notes *notes = malloc(sizeof(Notes));
+
+        if (!notes)
+                return NULL;
+
+        *notes = (Notes){ .mutex = PTHREAD_MUTEX_INITIALIZER };
+        notes->of_probe = pool_take_json(&notes->pool, json_object());
+        if (!notes->of_probe)
+                return notes_free(notes);
+        return notes;
+}
+
+Notes *notes_free(Notes *notes) {
+        if (notes)
+                pool_free(notes->pool);
+        free(notes);
+        return NULL;
+}
+
+static const json_t *recall(const void *work, const char *key) {
+        const Work *w = work;
+
+        return w->transaction ? txn_recall(w->transaction, key) : json_object_get(w->notes->of_probe, key);
+}
+
+/* Takes the value. */
+static int remember(Work *w, const char *key, json_t *value, char **reterr) {
+        if (w->transaction)
+                return txn_remember(w->transaction, key, value, reterr);
+
+        return json_object_set(w->notes->of_probe, key, pool_take_json(&w->notes->pool, value)) < 0 ? -ENOMEM : 0;
+}
+
+void *notes_read(const Work *w, const RecordType *type, void *ret) {
+        pthread_mutex_lock(&w->notes->mutex);
+        record_read_members(type, recall, w, &w->notes->pool, ret);
+        pthread_mutex_unlock(&w->notes->mutex);
+        return ret;
+}
+
+int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) {
+        const char *key;
+        json_t *value = record_write_member(type, record, offset, &key);
+
+        return remember(w, key, value, reterr);
+}
+
+int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) {
+        const char *key;
+        _cleanup_json_ json_t *items = record_write_member(type, record, offset, &key), *all = NULL;
+        const json_t *before = recall(w, key);
+
+        all = before ? json_deep_copy(before) : json_array();
+        if (json_array_extend(all, items) < 0)
+                return -ENOMEM;
+
+        return remember(w, key, TAKE_PTR(all), reterr);
+}
+
+int note_summary(Work *w, char **reterr, const char *format, ...) {
+        _cleanup_free_ char *text = NULL;
+        va_list ap;
+
+        va_start(ap, format);
+        text = format_args(format, ap);
+        va_end(ap);
+        if (!text)
+                return -ENOMEM;
+
+        return NOTE(w, job_notes, summary, text, reterr);
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The state of a job that survives a crash: notes in its log. A kind declares its notes as one record, in which each
+ * member is a note. A member that was never noted is false, 0 or NULL. A probe keeps its notes in memory. */
+
+#include "protocol/job-notes.h"
+#include "work.h"
+
+typedef struct Notes Notes;
+
+Notes *notes_new(void);
+Notes *notes_free(Notes *notes);
+
+/* Returns the newest values as the record `name`. Its pointers last as long as the job. Safe in on_hosts(). */
+#define NOTES(w, name) (*(const name##_struct *) notes_read(w, name##_type(), &(name##_struct){}))
+
+/* Writes one member durably. */
+#define NOTE(w, name, member, value, reterr)                                                                           \
+        notes_write(w, name##_type(), &(name##_struct){ .member = (value) }, offsetof(name##_struct, member), reterr)
+#define NOTE_LIST(w, name, member, items, n, reterr)                                                                   \
+        notes_write(w, name##_type(), &(name##_struct){ .member = (items), .n_##member = (n) },                        \
+                    offsetof(name##_struct, member), reterr)
+
+/* Adds an item to a member that is a list. */
+#define NOTE_APPEND(w, name, member, item, reterr)                                                                     \
+        notes_append(w, name##_type(), &(name##_struct){ .member = (item), .n_##member = 1 },                          \
+                     offsetof(name##_struct, member), reterr)
+
+void *notes_read(const Work *w, const RecordType *type, void *ret);
+int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
+int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
+
+/* Sets the text with which the job ends if it succeeds. */
+int note_summary(Work *w, char **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
+
+/* ---- the engine's own notes, beside JobNotes ---- */
+
+typedef struct KnownKey {
+        const char *key;
+        int64_t revision;
+} KnownKey;
+DECLARE_RECORD_PART(KnownKey, known_key);
+
+typedef struct EngineNotes {
+        const KnownKey *known_key;             /* cluster/data-check.h */
+        const char *failed_checks;             /* what the verification has found after the job */
+        const char *failed_checks_of_rollback; /* the same after "dhetcd rollback" */
+        const json_t *relayed; /* { ADDRESS: [UNIT] }: the scripts whose output this host's journal has */
+        bool fencing, fenced;  /* a takeover has begun to take the hosts' locks, and has all of them */
+} EngineNotes;
+DECLARE_RECORD_PART(EngineNotes, engine_notes);

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "other-job.h"
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "engine/recover/lost-host.h"
+
+int other_job_wait(Work *w, LockQuery ask, void *userdata, char **reterr) {
+        uint64_t deadline = now_boot() + w->request->wait_timeout;
+
+        for (;;) {
+                _cleanup_free_ char *by = NULL;
+                int r = ask(w, userdata, &by, reterr);
+
+                if (r <= 0)
+                        return r;
+                if (!w->transaction || !w->request->wait || now_boot() >= deadline) /* a probe never waits */
+                        return fail(reterr, -EBUSY, "%s", by);
+                work_waits(w, deadline, by);
+                r = work_sleep(w, USEC_PER_SEC);
+                if (r < 0)
+                        return r;
+        }
+}
+
+int other_job_can_end(const char *host, const char *job, const char *coordinator, char **reterr) {
+        _cleanup_free_ char *open = NULL;
+
+        if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0 || lost_host_is_expected(job))
+                return 0;
+        open = format("%s/%s/open", DHETCD_JOBS_DIR, job);
+        if (open && path_exists(open) == 0) /* a rescue has ended it, which reaches no other host */
+                return fail(
+                        reterr, -EBUSY,
+                        "%s is still locked by job %s of this host, which has ended. Unlock it: dhetcd doctor --fix",
+                        host, job);
+        return fail(reterr, -EBUSY,
+                    "%s is locked by job %s of this host, which is stuck; recover it first: dhetcd recover %s", host,
+                    job, job);
+}
+
+int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
+        const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
+        int r;
+
+        if (!job || streq(job, w->job))
+                return 0;
+        r = w->transaction ? other_job_can_end(host, job, coordinator, reterr) : 0; /* a job may run during a probe */
+        if (r < 0)
+                return r;
+        *ret_by = format("%s is locked by job %s of %s; on that host, see: dhetcd show %s", host, job,
+                         coordinator ?: "?", job);
+        return *ret_by ? 1 : -ENOMEM;
+}

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "examine.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "choose-hosts.h"
+#include "engine/cluster/data-check.h"
+#include "engine/hosts.h"
+#include "engine/member-stop.h"
+#include "engine/other-job.h"
+#include "engine/roster-file.h"
+
+static void examined_done(Examined *x) {
+        view_done(&x->view);
+        host_facts_done(&x->own);
+}
+
+static bool has_flag(const Work *w, ExamineFlags flags) {
+        return w->plan->examination->flags & flags;
+}
+
+/* ---- this host ---- */
+
+static int own_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) {
+        HostFacts *own = userdata;
+        int r;
+
+        host_facts_done(own);
+        r = describe_this_host(w, own, reterr);
+        if (r < 0)
+                return r;
+
+        if (!w->transaction || has_flag(w, EXAMINE_MENDS | EXAMINE_THIS_HOST))
+                return 0;
+        return other_job_has_locked(w, "this host", own, ret_by, reterr);
+}
+
+static int gather_this_host(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        r = other_job_wait(w, own_is_locked, &x->own, reterr);
+        if (r < 0)
+                return r;
+
+        if (!has_flag(w, EXAMINE_THIS_HOST))
+                return 0;
+        return view_add_own_facts(&x->view, &x->own);
+}
+
+/* ---- the members ---- */
+
+int examine_open_etcd(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        r = work_seed_trust(w, &x->own, reterr);
+        if (r < 0)
+                return r;
+
+        if (w->etcd) /* the examination is being repeated */
+                return 0;
+        return work_open_etcd(w, reterr);
+}
+
+int examine_list_members(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        r = examine_open_etcd(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        return view_list_members(w, &x->own, /* need_quorum= */ true, &x->view, reterr);
+}
+
+static int connect_hosts(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        if (has_flag(w, EXAMINE_THIS_HOST))
+                return 0;
+
+        r = choose_this_host(w, &x->own, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                host_client_connect(h->client); /* ssh logs in while etcd is asked */
+        return 0;
+}
+
+static int gather_members(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        view_set_job(&x->view, w);
+        if (!has_flag(w, EXAMINE_MENDS)) {
+                r = view_query_members(w, &x->view);
+                if (r < 0)
+                        return r;
+
+                r = view_query_metrics(w, &x->view);
+                if (r < 0)
+                        return r;
+        }
+
+        w->db_size = view_db_size(&x->view);
+        return 0;
+}
+
+/* The data comes before the hosts: a member's data counts even if its host is left out. */
+static int gather_data(Work *w, Examined *x, char **reterr) {
+        if (has_flag(w, EXAMINE_MENDS))
+                return 0;
+        return view_compare_data(w, &x->view);
+}
+
+/* ---- the hosts ---- */
+
+int examine_require_hosts(Work *w, Examined *x, char **reterr) {
+        FOREACH_VIEW_HOST (h, &x->view)
+                if (h->error)
+                        return fail(reterr, h->error_code, "%s", h->error);
+        return 0;
+}
+
+/* A member that stays knows the cluster best, and this host's before any other. */
+static int find_cluster_id(Work *w, Examined *x, char **reterr) {
+        const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
+        const char *id = NULL;
+        int r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (!host_leaves(h) && h->facts.cluster_id && (!id || h->this_host))
+                        id = h->facts.cluster_id;
+        id = id ?: x->own.cluster_id;
+        if (!id && first)
+                id = first->facts.cluster_id;
+        if (id)
+                return roster_set_cluster_id(&w->roster, id);
+
+        r = examine_require_hosts(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        return fail(reterr, -ENOENT, "%s: the link %s, which names the cluster, does not exist",
+                    first ? first->address : "this host", DH_ETCD_LATEST);
+}
+
+static int gather_hosts(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        if (has_flag(w, EXAMINE_THIS_HOST))
+                return 0;
+
+        r = view_gather_hosts(w, w->plan->examination->detail, &x->view);
+        if (r < 0)
+                return r;
+
+        if (has_flag(w, EXAMINE_MENDS))
+                return 0;
+
+        r = find_cluster_id(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        view_set_job(&x->view, w);
+        return 0;
+}
+
+int examine_refuse_early(Work *w, Examined *x, char **reterr) {
+        if (has_flag(w, EXAMINE_ALL_FINDINGS))
+                return 0;
+        return judge_refusals(w, &x->view, w->plan->examination->moment, reterr);
+}
+
+static int gather_survey(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        if (has_flag(w, EXAMINE_MENDS | EXAMINE_THIS_HOST))
+                return 0;
+
+        r = examine_refuse_early(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        return view_gather_survey(w, w->plan->examination->survey, &x->view);
+}
+
+int examine_judge(Work *w, Examined *x, char **reterr) {
+        return judge(w, &x->view, w->plan->examination->moment, reterr);
+}
+
+/* ---- the whole ---- */
+
+int examine_run(Work *w, char **reterr) {
+        const Examination *kind = w->plan->examination;
+        const ExamineStage stages[] = {
+                gather_this_host,
+                kind->list_members ?: examine_list_members,
+                kind->choose_hosts ?: choose_all_members,
+                connect_hosts,
+                gather_members,
+                kind->check_members,
+                gather_data,
+                gather_hosts,
+                kind->check_hosts ?: examine_require_hosts,
+                gather_survey,
+                kind->judge ?: examine_judge,
+                kind->conclude,
+        };
+        _cleanup_(examined_done) Examined x = {};
+
+        assert(w->roster.n_hosts == 0);
+
+        for (size_t i = 0; i < ELEMENTSOF(stages) && !w->needless; i++) {
+                int r;
+
+                if (!stages[i])
+                        continue;
+
+                r = stages[i](w, &x, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (x.view.cluster.source == LIST_OF_QUORUM)
+                w->roster.examined = TAKE_PTR(x.view.cluster.list);
+        return 0;
+}
+
+int examine_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = examine_run(w, reterr);
+        if (r < 0 || w->needless)
+                return r;
+
+        member_announce_dependents(w);
+        if (!w->transaction)
+                return 0;
+
+        if (w->roster.examined && !has_flag(w, EXAMINE_MENDS | EXAMINE_NO_KEY)) {
+                r = data_remember(w, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return work_save_plan(w, reterr);
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The package that the step "generate" makes. */
+
+#include "basic/certificates.h"
+#include "engine/work.h"
+
+/* Sends the job's package to a host. */
+int deliver_package(Work *w, Host *h, char **reterr) _must_check_;
+
+/* The certificates that a member lacks to accept the package's peers and clients. */
+typedef struct Lacking {
+        Certificates peers, users;
+        Certificates unproven; /* in the member's file, but no peer needs them: its etcd may not have read them */
+} Lacking;
+
+void lacking_done(Lacking *l);

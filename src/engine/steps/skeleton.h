@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Every plan has the same skeleton:
+ *
+ *      examine → lock → prepare → try → decide → finish → verify → unlock
+ *
+ * The engine has the only implementation of examine, lock, verify and unlock, and gate.h for "try". A kind supplies
+ * the steps between them. The name and the title of a step are parameters, since logs and programs know them. A kind
+ * that changes no host has no lock. */
+
+#include "examine.h"
+#include "lock.h"
+#include "steps.h"
+#include "verify.h"
+
+#define STEP_EXAMINE(...) (&(const Step){ .asks = CHANGES_ALL, .refuses = true, .apply = examine_apply, __VA_ARGS__ })
+
+#define STEP_LOCK(...)                                                                                                 \
+        (&(const Step){ .title = "Locking every host for this job, and saving its configuration",                      \
+                        .asks = CHANGES_ALL,                                                                           \
+                        .undoes = "every host is restored to its first snapshot, and unlocked",                        \
+                        .refuses = true,                                                                               \
+                        .locks_all = true,                                                                             \
+                        .apply = lock_apply,                                                                           \
+                        __VA_ARGS__ })
+
+#define STEP_VERIFY(...) (&(const Step){ .asks = CHANGES_ALL, .apply = verify_apply, __VA_ARGS__ })

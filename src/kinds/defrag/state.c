@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "defrag.h"
+
+/* clang-format off */
+DEFINE_RECORD(DefragOptions, defrag_options,
+        FIELD(compact));
+
+DEFINE_RECORD(DefragNotes, defrag_notes,
+        FIELD(compacted),
+        FIELD(alarm_stays, .key = "alarm-stays"));
+/* clang-format on */

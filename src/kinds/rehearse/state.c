@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "state.h"
+
+/* clang-format off */
+DEFINE_RECORD(Problem, problem,
+        FIELD(text),
+        FIELD(preflight),
+        FIELD(prevents));
+
+DEFINE_RECORD(RehearseNotes, rehearse_notes,
+        FIELD_LIST(problems, problem),
+        FIELD(client_port, .key = "scratch-port"),
+        FIELD(link_rate, .key = "link-rate"),
+        FIELD(measured));
+/* clang-format on */

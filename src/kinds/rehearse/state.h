@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "engine/notes.h"
+
+typedef struct Problem {
+        const char *text;
+        bool preflight;    /* the addition's preflight would refuse the job for it */
+        unsigned prevents; /* the first Trial that cannot be made because of it */
+} Problem;
+DECLARE_RECORD_PART(Problem, problem);
+
+typedef struct RehearseNotes {
+        const Problem *problems;
+        size_t n_problems;
+        unsigned client_port;   /* of the scratch cluster */
+        uint64_t link_rate;     /* from the leader's host to the slowest new node, in bytes a second; 0: unknown */
+        const json_t *measured; /* { STEP: microseconds } */
+} RehearseNotes;
+DECLARE_RECORD_PART(RehearseNotes, rehearse_notes);

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What is known before a member is removed: that it is one, and that the cluster is healthy without it. Hosts that do
+ * not answer are left out, the removed one among them: it may be dead. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "engine/gather.h"
+#include "engine/judge.h"
+#include "engine/steps/choose-hosts.h"
+#include "remove.h"
+
+/* ---- the cluster ---- */
+
+static int by_number(const void *a, const void *b) {
+        return strverscmp(((const EtcdMember *) a)->name, ((const EtcdMember *) b)->name);
+}
+
+/* The members are added in the order in which all jobs lock them. */
+static int plan_members(Work *w, Examined *x, char **reterr) {
+        const EtcdMembers *members = x->view.cluster.list;
+        _cleanup_free_ EtcdMember *sorted = calloc(members->n, sizeof(EtcdMember));
+
+        if (!sorted)
+                return -ENOMEM;
+        memcpy(sorted, members->items, members->n * sizeof(EtcdMember));
+        qsort(sorted, members->n, sizeof(EtcdMember), by_number);
+
+        for (const EtcdMember *m = sorted; m < sorted + members->n; m++) {
+                bool target = is_old_member(w, m);
+                int r;
+
+                if (target && work_old_member(w))
+                        return fail(reterr, -ENOTUNIQ,
+                                    "two members have the address %s. Remove the wrong one by its ID: etcdctl.sh "
+                                    "member list, etcdctl.sh member remove ID",
+                                    w->request->old);
+
+                r = target ? choose_old_member(w, m) : choose_member(w, m, reterr);
+                if (r < 0)
+                        return r;
+        }
+        if (!work_old_member(w))
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster; see: dhetcd cluster", w->request->old);
+        if (members->n == 1)
+                return fail(reterr, -EINVAL, "%s is the only member, and cannot be removed", w->request->old);
+        return 0;
+}
+
+int remove_check_quorum(Work *w, char **reterr) {
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        view_set_job(&v, w);
+        r = view_gather_members(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        return judge_obstacles(w, &v, MOMENT_SHRUNK, reterr);
+}
+
+/* ---- the hosts ---- */
+
+static int leave_out_silent_hosts(Work *w, const View *v, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                const ViewHost *host = view_host(v, h->address);
+
+                if (!host->error)
+                        continue;
+                if (h->this_host)
+                        return fail(reterr, host->error_code, "%s", host->error);
+
+                h->reach = REACH_LOST;
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
+                           "%s does not answer, so nothing is changed on it: %s", h->address, host->error);
+        }
+        return 0;
+}
+
+static int check_hosts(Work *w, Examined *x, char **reterr) {
+        Host *target = work_old_member(w);
+        const char *id = target->facts.cluster_id;
+
+        if (id && !streq(id, w->roster.cluster_id)) {
+                target->reach = REACH_LOST;
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, target,
+                           "%s now belongs to another cluster (%s), so nothing is changed on it", target->address, id);
+        }
+        return leave_out_silent_hosts(w, &x->view, reterr);
+}
+
+const Examination remove_examination = {
+        .moment = MOMENT_REMOVAL,
+        .flags = EXAMINE_REPEATABLE | EXAMINE_NO_KEY,
+        .choose_hosts = plan_members,
+        .check_hosts = check_hosts,
+};

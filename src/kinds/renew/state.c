@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "renew.h"
+
+/* clang-format off */
+DEFINE_RECORD(RenewOptions, renew_options,
+        FIELD(pauses, .key = "first-phase"),
+        FIELD(resumes, .key = "continue"));
+
+DEFINE_RECORD(RenewNotes, renew_notes,
+        FIELD(expired),
+        FIELD(resumed),
+        FIELD(forced),
+        FIELD(new_ca, .key = "new-ca"),
+        FIELD(tls, .key = "renewed-tls"),
+        FIELD(pauses));
+
+DEFINE_RECORD(FirstPhase, first_phase,
+        FIELD(job),
+        FIELD(force),
+        FIELD(cluster_id),
+        FIELD(members));
+/* clang-format on */
+
+const TlsFacts *renewed_tls(const Work *w, const char *address, Pool **pool) {
+        const json_t *noted = json_object_get(NOTES(w, renew_notes).tls, address);
+        TlsFacts tls = {};
+
+        if (record_read(tls_facts_type(), noted, pool, &tls, NULL) < 0)
+                return NULL;
+
+        return tls_facts_copy(&tls, pool);
+}

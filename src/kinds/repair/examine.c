@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "basic/error.h"
+#include "engine/gather.h"
+#include "engine/notes.h"
+#include "inspect/checks/check.h"
+#include "repair.h"
+
+/* ---- the hosts ---- */
+
+static int make_member(Host *h, const ViewMember *m, unsigned number) {
+        if (m->learner || !m->endpoint || !m->peer_url)
+                return 0;
+
+        h->member_id = m->id;
+        h->role = ROLE_MEMBER;
+        h->number = number;
+        h->name = strdup(m->name);
+        h->peer_url = strdup(m->peer_url);
+        h->client_url = strdup(m->endpoint);
+        return h->name && h->peer_url && h->client_url ? 0 : -ENOMEM;
+}
+
+/* A dead learner is removed from the cluster; nothing is done on its host. */
+static bool has_repair(const Work *w, const Host *h) {
+        const RepairNotes notes = NOTES(w, repair_notes);
+
+        FOREACH_ITEM (repair, &notes, repairs)
+                if (streq(repair->host, h->address) && !streq(repair->id, "dead-learner"))
+                        return true;
+        return false;
+}
+
+static int plan_hosts(Work *w, const View *v) {
+        unsigned number = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const ViewMember *m = view_member_at(v, h->address);
+                int r = m ? make_member(h, m, ++number) : 0;
+
+                if (r < 0)
+                        return r;
+
+                host_set_lost(h,
+                              !host_facts_known(&h->facts) || !(host_is_member(h) || h->this_host || has_repair(w, h)));
+        }
+        return 0;
+}
+
+/* ---- the findings ---- */
+
+static int gather_as_doctor(Work *w, Examined *x, char **reterr) {
+        View *v = &x->view;
+        int r;
+
+        r = view_gather_installation(w, v, reterr);
+        if (r < 0)
+                return r;
+
+        if (v->cluster.source != LIST_OF_QUORUM)
+                return fail(reterr, -EHOSTDOWN,
+                            "nothing can be fixed without the cluster's member list (%s); see: dhetcd doctor",
+                            v->cluster.error ?: "no quorum");
+        return 0;
+}
+
+static int choose_repairs(Work *w, Examined *x, char **reterr) {
+        _cleanup_(findings_done) Findings findings = {};
+        int r;
+
+        r = checks_run(&x->view, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        for (const Finding *f = findings.first; f; f = f->next) {
+                if (!f->fix)
+                        continue;
+
+                const Repair repair = { f->check->id, f->host, *f->fix };
+                r = NOTE_APPEND(w, repair_notes, repairs, &repair, reterr);
+                if (r < 0)
+                        return r;
+
+                work_progress(w, "to be fixed: %s on %s: %s", f->check->id, f->host, f->evidence);
+        }
+        return plan_hosts(w, &x->view);
+}
+
+/* A host that does not answer has no part in the job. */
+static int name_cluster(Work *w, Examined *x, char **reterr) {
+        return roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
+}
+
+static int require_repairs(Work *w, Examined *x, char **reterr) {
+        if (NOTES(w, repair_notes).n_repairs == 0)
+                return fail(reterr, -ENODATA, "nothing was found that is safe to fix; see: dhetcd doctor");
+        return 0;
+}
+
+const Examination repair_examination = {
+        .moment = MOMENT_DOCTOR,
+        .flags = EXAMINE_MENDS,
+        .list_members = gather_as_doctor,
+        .choose_hosts = choose_repairs,
+        .check_hosts = name_cluster,
+        .judge = require_repairs,
+};

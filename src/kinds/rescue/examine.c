@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What a rescue finds before it changes anything: that this host is a voter, that the quorum is really lost, and what
+ * there is to go on with. It reports the plan, and without --yes-i-lose-quorum that is the end. */
+
+#include "basic/error.h"
+#include "disk/lock-file.h"
+#include "engine/gather.h"
+#include "engine/hosts.h"
+#include "engine/judge.h"
+#include "engine/member-stop.h"
+#include "engine/notes.h"
+#include "engine/recover/left-out.h"
+#include "kinds/restore/restore.h"
+#include "protocol/roster.h"
+#include "rescue.h"
+
+/* The member is added without its ID, since this host itself answers at each URL that it advertises. Where its peer URL
+ * has a name, any address of this host stands for it. */
+static int add_own_member(Work *w, Examined *x, char **reterr) {
+        const HostFacts *f = &x->own;
+        const char *address = f->addresses ? f->addresses[0] : NULL;
+        _cleanup_free_ char *client_url = NULL;
+        char of_url[ADDRESS_MAX];
+        uint16_t port;
+        Host *own;
+        int r;
+
+        if (address_from_url(f->config.initial_advertise_peer_urls, of_url, &port) >= 0)
+                address = of_url;
+        if (!address)
+                return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
+
+        client_url = address_url(address, DH_ETCD_CLIENT_PORT);
+        if (!client_url)
+                return -ENOMEM;
+        r = work_add_host(w, address, f->config.name, 1, f->config.initial_advertise_peer_urls,
+                          f->config.advertise_client_urls ?: client_url, 0, &own);
+        if (r < 0)
+                return r;
+
+        return describe_host(w, own, reterr);
+}
+
+/* This host is judged before etcd is asked, so that a cause is reported without its consequences. */
+static int examine_host(Work *w, Examined *x, char **reterr) {
+        x->view.job.id = w->job;
+        x->view.job.replaces = w->request->ends_job;
+        x->view.job.from_backup = OPTIONS(w, restore_options).backup;
+        return judge_refusals(w, &x->view, MOMENT_RESCUE, reterr);
+}
+
+static int examine_cluster(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        r = examine_host(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        r = examine_open_etcd(w, x, reterr);
+        if (r < 0)
+                return r;
+        r = view_list_members(w, &x->own, /* need_quorum= */ false, &x->view, reterr);
+        if (r < 0)
+                return r;
+
+        work_progress(w, "asking %zu members for a few seconds whether they have a quorum", view_voters(&x->view));
+        r = quorum_watch(w, &x->view);
+        if (r < 0)
+                return r;
+        r = judge_refusals(w, &x->view, MOMENT_RESCUE, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_VIEW_MEMBER (m, &x->view) {
+                if (m->sign == SIGN_UNKNOWN)
+                        continue;
+                r = view_query_member(w, &x->view, m);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int open_chosen_backup(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        if (!OPTIONS(w, restore_options).backup)
+                return 0;
+
+        r = restore_open_backup(w, reterr);
+        if (r < 0)
+                return r;
+
+        x->view.job.backup_bytes = restore_backup(w)->bytes;
+        return 0;
+}
+
+/* Returns whether a job has locked this host, and has left a readable plan here. */
+static bool find_stuck_plan(const HostFacts *own, PortablePlan *ret) {
+        _cleanup_free_ char *path = own->lock.job ? host_plan_path(own->lock.job) : NULL;
+
+        return path && portable_plan_load(path, ret, NULL) >= 0;
+}
+
+static void warn_of_undecided_restore(Work *w, const HostFacts *own) {
+        _cleanup_(portable_plan_done) PortablePlan stuck = {};
+
+        if (restore_backup(w) || !find_stuck_plan(own, &stuck) || !streq(stuck.job.kind, "restore") ||
+            stuck.plan.decided)
+                return;
+
+        work_event(w, EVENT_RESCUE_PLAN, LOG_WARNING, NULL,
+                   "Job %s is a restore. If it has swapped this member's data, the rescue continues with the data of "
+                   "that backup, and later writes exist only in %s.dhetcd-%s.restore-stage",
+                   own->lock.job, own->data_directory.path ?: DH_ETCD_DATA_PARENT "/*", own->lock.job);
+}
+
+/* ---- for later steps ---- */
+
+/* Adds the members that will be lost to the roster, and the other hosts that the stuck job has locked. */
+static int leave_others_out(Work *w, const Examined *x) {
+        _cleanup_(portable_plan_done) PortablePlan stuck = {};
+        int r;
+
+        FOREACH_VIEW_MEMBER (m, &x->view) {
+                if (!member_address(m) || address_check(m->address) < 0)
+                        continue;
+                r = left_out_add(w, m->address, m->peer_url, /* member_id= */ m->id);
+                if (r < 0)
+                        return r;
+        }
+        if (!find_stuck_plan(&x->own, &stuck))
+                return 0;
+
+        FOREACH_ITEM (host, &stuck.plan, hosts) {
+                if (!host->address || address_check(host->address) < 0)
+                        continue;
+
+                r = left_out_add(w, host->address, host->peer_url, /* member_id= */ 0);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* rescue-start asks the voters once more. */
+static int remember_voters(Work *w, const Examined *x, char **reterr) {
+        _cleanup_free_ RescueVoter *voters = calloc(x->view.cluster.n_members + 1, sizeof(RescueVoter));
+        size_t n = 0;
+
+        if (!voters)
+                return -ENOMEM;
+
+        FOREACH_VIEW_MEMBER (m, &x->view)
+                if (!m->learner)
+                        voters[n++] = (RescueVoter){ member_label(m), m->endpoint, m->peer_url, m->vote_unknown };
+        return NOTE_LIST(w, rescue_notes, voters, voters, n, reterr);
+}
+
+static int conclude(Work *w, Examined *x, char **reterr) {
+        _cleanup_free_ char *command = rescue_command(w);
+        int r;
+
+        if (restore_backup(w)) {
+                r = restore_prepare(w, &x->view, &x->own, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        rescue_report_plan(w, x);
+        warn_of_undecided_restore(w, &x->own);
+        if (!OPTIONS(w, rescue_options).confirmed) {
+                member_announce_dependents(w);
+                return fail(reterr, -ECANCELED,
+                            "this was only the plan. To carry it out, and accept the losses that it lists: %s",
+                            command ?: "dhetcd rescue --yes-i-lose-quorum");
+        }
+
+        w->roster.etcd_cluster_id = 0; /* a backup becomes another cluster */
+        r = roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "unknown");
+        if (r < 0)
+                return r;
+
+        r = leave_others_out(w, x);
+        if (r < 0)
+                return r;
+
+        return remember_voters(w, x, reterr);
+}
+
+const Examination rescue_examination = {
+        .moment = MOMENT_RESCUE,
+        .flags = EXAMINE_MENDS | EXAMINE_THIS_HOST,
+        .list_members = examine_cluster,
+        .choose_hosts = add_own_member,
+        .check_hosts = open_chosen_backup,
+        .conclude = conclude,
+};

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "rescue.h"
+
+/* clang-format off */
+DEFINE_RECORD(RescueOptions, rescue_options,
+        FIELD(confirmed, .key = "yes-i-lose-quorum"));
+
+DEFINE_RECORD(RescueVoter, rescue_voter,
+        FIELD(address),
+        FIELD(client_url),
+        FIELD(peer_url),
+        FIELD(vote_unknown));
+
+DEFINE_RECORD(RescueNotes, rescue_notes,
+        FIELD_LIST(voters, rescue_voter),
+        FIELD(enabled),
+        FIELD(boot),
+        FIELD(start_failed, .key = "start-failed"),
+        FIELD(ready),
+        FIELD(answered));
+/* clang-format on */

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <assert.h>
+
+#include "restore.h"
+
+/* clang-format off */
+DEFINE_RECORD(RestoreOptions, restore_options,
+        FIELD(backup, .key = "from-snapshot"),
+        FIELD(others_are_off, .key = "others-are-off"));
+
+DEFINE_RECORD(RestoredCluster, restored_cluster,
+        FIELD(token),
+        FIELD(bump),
+        FIELD(revision),
+        FIELD(old_cluster));
+
+DEFINE_RECORD(RestoreNotes, restore_notes,
+        FIELD_RECORD(cluster, restored_cluster, .key = "restore"),
+        FIELD(decision_recorded, .key = "decision-recorded"));
+/* clang-format on */
+
+int restore_open_backup(Work *w, char **reterr) {
+        RestoreState *state;
+
+        assert(!w->state);
+
+        w->state = state = calloc(1, sizeof(RestoreState));
+        if (!state)
+                return -ENOMEM;
+
+        return proof_open_backup(w, OPTIONS(w, restore_options).backup, &state->backup, reterr);
+}
+
+void restore_state_free(void *state) {
+        backup_free(((RestoreState *) state)->backup);
+        free(state);
+}
+
+Backup *restore_backup(const Work *w) {
+        const RestoreState *state = w->state;
+
+        return state ? state->backup : NULL;
+}
+
+void restore_describe_aftermath(Work *w, Aftermath *aftermath) {
+        aftermath->restored_backup = OPTIONS(w, restore_options).backup && !txn_is_back(w->transaction);
+}

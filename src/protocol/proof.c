@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "proof.h"
+
+/* clang-format off */
+DEFINE_RECORD(ClientLogin, client_login,
+        FIELD(user, .required = true),
+        FIELD(password, .required = true),
+        FIELD(reads, .empty = EMPTY_OMIT));
+
+DEFINE_RECORD(ProofRequest, proof_request,
+        FIELD(name, .required = true),
+        FIELD(sha256),
+        FIELD(etcd, .required = true),
+        FIELD(scratch, .required = true),
+        FIELD_LIST(logins, client_login));
+
+DEFINE_RECORD(ProofResult, proof_result,
+        FIELD(error, .empty = EMPTY_OMIT),
+        FIELD(why),
+        FIELD(sha256),
+        FIELD(logins),
+        FIELD(revision, .empty = EMPTY_OMIT),
+        FIELD(alarms));
+/* clang-format on */
+
+ClientLogin client_login_of(const json_t *folders, const char *folder) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        ClientLogin login;
+
+        if (record_read(client_login_type(), json_object_get(folders, folder), &pool, &login, NULL) < 0)
+                return (ClientLogin){};
+        return login;
+}
