@@ -23,8 +23,7 @@ each call, in a sandboxed transient unit:
 
 *dhetcd-host-*_JOB_*-*_STEP_*-*_METHOD_*.service*
 	One call. It continues if the connection is lost or *dhetcdd* is restarted. A repeated call waits for the unit, or gets its
-	stored answer. A job may have the unit started early: it then changes nothing until its call comes, and ends if none has
-	come within 15 seconds.
+	stored answer.
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
 	One of the vendor's scripts, started by a call. *dhetcd-steps*(7) says what the scripts can write, and how files are
@@ -45,7 +44,7 @@ each call, in a sandboxed transient unit:
 	nothing.
 
 *dhetcd-etcd-defrag-*_JOB_*-*_STEP_*.service*
-	Runs as the user of *dh-etcd* while that is stopped, and defragments a copy of its database. A start of *dh-etcd* ends it first.
+	Runs as the user of *dh-etcd* while that is stopped, and defragments a copy of its database.
 
 *dhetcd-etcd-election.service*
 	With *EarlyElection=yes*: runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
@@ -61,6 +60,27 @@ systemd starts the recovery (*ExecStopPost=*). *dhetcdd* reads the outcome from 
 It may therefore be killed, restarted or updated at any time: it finds the running unit again, and continues with the queue.
 The one exception: if it restarts during the second in which it gathers several *dhetcd-add@.service*(8) units into one job,
 the remaining units become a second job.
+
+# STOPPING A MEMBER
+
+Before a job stops *dh-etcd.service*, it blocks the unit's start with a drop-in. A start by anybody else, such as a watchdog or a
+unit that wants etcd, then fails with "Assertion failed". The job's own start lifts the block, and so does its rollback. A plain
+restart changes no data, and is not blocked.
+
+_/etc/systemd/system/dh-etcd.service.d/zz-dhetcd-restore.conf_
+	Blocks a member that is restored, rescued or removed, also across a reboot. A removed member is unblocked when the job
+	ends. If the job's lock is removed by hand or by *dhetcd doctor --fix*, the file stays and a warning names it, because the
+	member may have the wrong data or none. A later restore, rescue or addition of the host removes it.
+
+_/run/systemd/system/dh-etcd.service.d/zz-dhetcd-stopped.conf_
+	Blocks a member during a defragmentation or a rollback. A boot is safe at any moment of those, so this block ends with a
+	reboot, or when the host is unlocked.
+
+systemd stops other units together with *dh-etcd*: those that have *Requires=*, *Requisite=*, *BindsTo=*, *PartOf=* or
+*StopPropagatedFrom=* on it, directly or through other units. *dhetcd plan* names the running ones. The host notes them in
+_/var/lib/dhetcd/host/stopped-units.json_, and starts them again after etcd, also in a rollback. One that fails, or has not
+started after 3 seconds, causes a warning in that host's journal, and the job goes on. A *Type=oneshot* service that was
+interrupted is not run again. On the host of a removed member these units stay stopped, and a warning names each.
 
 # SHUTDOWN
 

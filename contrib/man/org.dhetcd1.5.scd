@@ -169,13 +169,14 @@ others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which
 host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives this
 member's shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
 *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *ManageUnit* and *Undo* do
-the steps of the job that has locked this host. *Standby* starts the unit of such a call before the call. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
+the steps of the job that has locked this host. *Standby*, which a worker of dhetcd 1.1 sends, does nothing. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 
 Root may also call one of them by hand:
 
 *Unlock*(_s_ request)
 	Unlocks this host if the given job has locked it. Use it only for a job that has permanently ended and whose own host can no
-	longer unlock this one, as on a lost member after a rescue (*dhetcd-rescue*(1)). The job's changes on this host stay.
+	longer unlock this one, as on a lost member after a rescue (*dhetcd-rescue*(1)). The job's changes on this host stay,
+	and so does a drop-in in _/etc_ that blocks the start of etcd; see *dhetcdd*(8).
 
 	busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s JOB
 

@@ -53,6 +53,12 @@ char *host_plan_path(const char *job) {
         return format("%s/%s/plan.json", DHETCD_HOST_DIR, job);
 }
 
+bool host_plan_find(const char *job, PortablePlan *ret) {
+        _cleanup_free_ char *path = host_plan_path(job);
+
+        return portable_plan_load(path, ret, NULL) >= 0;
+}
+
 json_t *host_plan_read(const char *job) {
         _cleanup_free_ char *path = host_plan_path(job);
         json_t *plan = NULL;

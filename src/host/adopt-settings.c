@@ -51,8 +51,9 @@ static char *copy_of_same_path(const Stage *s, const char *config_dir, const cha
         return copy && path_exists(copy) == 0 ? TAKE_PTR(copy) : NULL;
 }
 
-static int place_file(const Call *c, const Stage *s, json_t *values, const char *id, const char *path, char **reterr) {
-        const char *encoded = json_get_string(json_object_get(c->request.unpack.settings, "files"), id);
+static int place_file(const Call *c, const Stage *s, const SettingsAnswer *settings, json_t *values, const char *id,
+                      const char *path, char **reterr) {
+        const char *encoded = json_get_string(settings->files, id);
         _cleanup_free_ char *config_dir = NULL, *copy = NULL;
         _cleanup_(content_done) Content content = {};
         int r;
@@ -96,7 +97,7 @@ static bool has_own(const ConfigYaml *config, const char *id) {
 }
 
 int settings_adopt(const Call *c, const Stage *s, char **reterr) {
-        const json_t *given = json_object_get(c->request.unpack.settings, "values");
+        _cleanup_(settings_answer_done) SettingsAnswer settings = {};
         _cleanup_free_ char *config_path = NULL, *text = NULL, *edited = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_json_ json_t *values = NULL, *paths = NULL;
@@ -106,9 +107,14 @@ int settings_adopt(const Call *c, const Stage *s, char **reterr) {
         json_t *path;
         int r;
 
-        if (!json_is_object(given))
+        if (!c->request.unpack.settings)
                 return 0;
-        values = json_deep_copy(given);
+
+        r = settings_answer_read(c->request.unpack.settings, &settings, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the members' settings are invalid");
+
+        values = json_deep_copy(settings.values);
         if (!values)
                 return -ENOMEM;
 
@@ -122,7 +128,7 @@ int settings_adopt(const Call *c, const Stage *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = config_settings_files(given, &paths);
+        r = config_settings_files(settings.values, &paths);
         if (r < 0)
                 return r;
         json_object_foreach (paths, id, path) {
@@ -130,10 +136,10 @@ int settings_adopt(const Call *c, const Stage *s, char **reterr) {
                         continue;
                 /* Where the members trust one file on both ports, so does this node: its file has the new CA too. */
                 if (config_setting_is_trust(id) && config->peer.trusted_ca_file &&
-                    json_equal(path, json_object_get(given, "peer-transport-security.trusted-ca-file")))
+                    json_equal(path, json_object_get(settings.values, "peer-transport-security.trusted-ca-file")))
                         r = config_settings_set_file(values, id, config->peer.trusted_ca_file);
                 else
-                        r = place_file(c, s, values, id, json_string_value(path), reterr);
+                        r = place_file(c, s, &settings, values, id, json_string_value(path), reterr);
                 if (r < 0)
                         return r;
         }

@@ -17,7 +17,6 @@ typedef struct Command {
         const char *const *argv;
         uint64_t timeout;
         bool network;
-        bool stays;        /* it reports READY=1 when its output is complete, and has a runtime directory */
         const char *input; /* its standard input; NULL: none */
         /* Each of `roots` that exists both on the host and below the folder `copies` is replaced by its copy,
          * read-only. NULL: the command sees the host's own files. */

@@ -2,16 +2,16 @@
 # dhetcd-host: what a host does to itself. Each method is a function NAME_run() in methods/NAME.c.
 host_sources = files(
   'adopt-settings.c',
-  'block.c',
   'command.c',
   'defrag-copy.c',
   'dhetcd-host.c',
   'edit-config.c',
+  'member.c',
   'method.c',
   'places.c',
   'run-unit.c',
   'stage.c',
-  'stop.c',
+  'stop-calls.c',
   'unit-files.c',
   'writable.c',
   'certificates/key-pair.c',
@@ -24,11 +24,15 @@ host_sources = files(
   'clients/member-trust.c',
   'clients/restore-clients.c',
   'methods/admin-user.c',
+  'methods/changes.c',
+  'methods/check-restore.c',
+  'methods/compare.c',
   'methods/configure.c',
   'methods/defragment.c',
   'methods/describe.c',
   'methods/enable.c',
   'methods/examine.c',
+  'methods/fill-data-directory.c',
   'methods/generate.c',
   'methods/manage-unit.c',
   'methods/own-data-directory.c',
@@ -51,7 +55,7 @@ host_sources = files(
 )
 executable('dhetcd-host', host_sources,
   c_args : path_args,
-  dependencies : [systemd, protocol, disk, txn],
+  dependencies : [systemd, protocol, disk, txn, traits],
   install : true,
   install_dir : libexec)
 install_data('methods/read-users', install_dir : libexec, install_mode : 'rwxr-xr-x')

@@ -3,6 +3,7 @@
 #include "method.h"
 
 #include <stdarg.h>
+#include <fcntl.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -28,46 +29,95 @@ char *call_snapshot(const Call *c, const char *step) {
         return format("%s/" SNAPSHOTS_FOLDER "/%s", c->dir, step);
 }
 
-int call_note(const Call *c, const char *kind, const json_t *note, char **reterr) {
-        _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir), *path = format("%s/%s.%s", dir, c->step, kind);
-        int r = dir && path ? mkdir_durable(dir, 0700) : -ENOMEM;
+static char *note_path(const Call *c, const char *step, const NoteKind *kind) {
+        return format("%s/" NOTES_FOLDER "/%s.%s", c->dir, step, kind->name);
+}
 
-        if (r >= 0)
-                r = path_exists(path);
+static const RecordType *note_type(const NoteKind *kind) {
+        static const Field none[1];
+        static const RecordType empty = { .size = 1, .fields = none };
+
+        return kind->type ? kind->type() : &empty;
+}
+
+int call_note(const Call *c, const NoteKind *kind, const void *note, char **reterr) {
+        _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir), *path = note_path(c, c->step, kind);
+        int r;
+
+        if (!dir || !path)
+                return -ENOMEM;
+
+        r = mkdir_durable(dir, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", dir, strerror(-r));
-        return r > 0 ? 0 : json_file_write(path, note, reterr);
+
+        r = path_exists(path);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be examined: %s", path, strerror(-r));
+        if (r > 0)
+                return 0;
+
+        return record_save(note_type(kind), path, note ?: "", reterr);
 }
 
-int call_each_note(const Call *c, const char *kind,
-                   int (*work)(const Call *c, const char *step, const json_t *note, char **reterr), char **reterr) {
+static int work_on_note(const Call *c, const char *step, const NoteKind *kind, NoteWork work, char **reterr) {
+        _cleanup_free_ void *note = malloc(note_type(kind)->size);
+        _cleanup_free_ char *path = note_path(c, step, kind);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_json_ json_t *json = NULL;
+        int r;
+
+        if (!note || !path)
+                return -ENOMEM;
+
+        r = json_file_read(path, &json, reterr);
+        if (r < 0)
+                return r;
+
+        r = record_read(note_type(kind), json, &pool, note, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s is damaged", path);
+
+        return work(c, step, note, reterr);
+}
+
+int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, char **reterr) {
         _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir);
-        _cleanup_(closedirp) DIR *d = dir ? opendir(dir) : NULL;
-        int r = 0, changed = 0;
-        struct dirent *e;
+        _cleanup_strv_ char **names = NULL;
+        _cleanup_close_ int fd = -EBADF;
+        bool changed = false;
+        int r;
 
-        if (!d && errno != ENOENT)
+        if (!dir)
+                return -ENOMEM;
+
+        fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (fd < 0 && errno == ENOENT)
+                return 0;
+        if (fd < 0)
                 return fail(reterr, -errno, "%s cannot be listed: %s", dir, strerror(errno));
-        while (d && r >= 0 && (errno = 0, e = readdir(d))) {
-                _cleanup_free_ char *step = strdup(e->d_name), *path = format("%s/%s", dir, e->d_name);
-                char *dot = step ? strrchr(step, '.') : NULL;
-                _cleanup_json_ json_t *note = NULL;
 
-                if (!dot || !streq(dot + 1, kind))
+        r = list_directory(fd, SIZE_MAX, &names);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be listed: %s", dir, strerror(-r));
+
+        STRV_FOREACH (name, names) {
+                char *dot = strrchr(*name, '.');
+
+                if (!dot || !streq(dot + 1, kind->name))
                         continue;
+
                 *dot = '\0';
-                r = path ? json_file_read(path, &note, reterr) : -ENOMEM;
-                if (r >= 0)
-                        r = work(c, step, note, reterr);
+                r = work_on_note(c, *name, kind, work, reterr);
+                if (r < 0)
+                        return r;
                 changed = changed || r > 0;
         }
-        if (d && r >= 0 && errno != 0)
-                return fail(reterr, -errno, "%s cannot be listed: %s", dir, strerror(errno));
-        return r < 0 ? r : changed;
+        return changed;
 }
 
-int call_forget_note(const Call *c, const char *step, const char *kind, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" NOTES_FOLDER "/%s.%s", c->dir, step, kind);
+int call_forget_note(const Call *c, const char *step, const NoteKind *kind, char **reterr) {
+        _cleanup_free_ char *path = note_path(c, step, kind);
         int r = path ? unlink_durable(path) : -ENOMEM;
 
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;

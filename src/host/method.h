@@ -46,13 +46,19 @@ uint64_t call_timeout(const Call *c); /* microseconds: what its scripts and unit
 
 char *call_snapshot(const Call *c, const char *step); /* its path; caller frees, NULL on OOM */
 
-/* Saves a note for the undo in host/JOB/notes/STEP.KIND. Only the first of a step counts. */
-int call_note(const Call *c, const char *kind, const json_t *note, char **reterr) _must_check_;
+/* A note is a record for the undo, in host/JOB/notes/STEP.NAME. */
+typedef struct NoteKind {
+        const char *name;
+        const RecordType *(*type)(void); /* NULL: only the note's presence counts */
+} NoteKind;
+
+typedef int (*NoteWork)(const Call *c, const char *step, const void *note, char **reterr);
+
+/* Only the first note of a step counts. */
+int call_note(const Call *c, const NoteKind *kind, const void *note, char **reterr) _must_check_;
 /* Calls `work` for the note of each step; 1 where any of them returned 1. */
-int call_each_note(const Call *c, const char *kind,
-                   int (*work)(const Call *c, const char *step, const json_t *note, char **reterr),
-                   char **reterr) _must_check_;
-int call_forget_note(const Call *c, const char *step, const char *kind, char **reterr) _must_check_;
+int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, char **reterr) _must_check_;
+int call_forget_note(const Call *c, const char *step, const NoteKind *kind, char **reterr) _must_check_;
 int call_forget_notes(const Call *c, char **reterr) _must_check_;
 
 /* Writes an event with the call's fields. */

@@ -28,8 +28,8 @@ static int add_place(json_t *places, const char *path, bool parent) {
 
 /* Caller frees; NULL where no plan is kept here. */
 static char *planned_data_directory(const char *job) {
-        _cleanup_json_ json_t *kept = host_plan_read(job);
-        const char *id = json_get_string(json_object_get(kept, "plan"), "cluster_id");
+        _cleanup_(portable_plan_done) PortablePlan kept = {};
+        const char *id = host_plan_find(job, &kept) ? kept.plan.cluster_id : NULL;
 
         return id && *id && *id != '.' && !strchr(id, '/') ? format("%s/%s", DH_ETCD_DATA_PARENT, id) : NULL;
 }
@@ -49,33 +49,42 @@ json_t *places_inspect(const char *job, const char *data_dir) {
 
 /* ---- a data directory that a step has prepared ---- */
 
-#define NOTE "data" /* {"path", "state"} of it before */
+typedef struct DataNote {
+        const char *path;
+        int state; /* the DataDirectoryState before the step */
+} DataNote;
+DECLARE_RECORD_PART(DataNote, data_note);
+
+/* clang-format off */
+DEFINE_RECORD(DataNote, data_note,
+        FIELD(path, .required = true),
+        FIELD(state, .absent = DATA_DIRECTORY_IN_USE));
+/* clang-format on */
+
+static const NoteKind note_kind = { "data", data_note_type };
 
 int places_keep_data(const Call *c, const char *path, DataDirectoryState was, char **reterr) {
-        _cleanup_json_ json_t *note = json_pack("{ss si}", "path", path, "state", (int) was);
-
-        return note ? call_note(c, NOTE, note, reterr) : -ENOMEM;
+        return call_note(c, &note_kind, &(DataNote){ .path = path, .state = (int) was }, reterr);
 }
 
-static int is_one(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int is_one(const Call *c, const char *step, const void *note, char **reterr) {
         return 1;
 }
 
 int places_any_prepared(const Call *c, char **reterr) {
-        return call_each_note(c, NOTE, is_one, reterr);
+        return call_each_note(c, &note_kind, is_one, reterr);
 }
 
 /* What was moved aside comes back, and what etcd has written since is moved aside in its turn. */
-static int restore_data(const Call *c, const char *step, const json_t *note, char **reterr) {
-        DataDirectoryState was = (DataDirectoryState) json_get_integer(note, "state", DATA_DIRECTORY_IN_USE);
+static int restore_data(const Call *c, const char *step, const void *record, char **reterr) {
+        const DataNote *note = record;
+        DataDirectoryState was = (DataDirectoryState) note->state;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step), *movable = NULL;
-        const char *path = json_get_string(note, "path");
+        const char *path = note->path;
         int r;
 
         if (!tag)
                 return -ENOMEM;
-        if (!path)
-                return fail(reterr, -EBADMSG, "the note of %s's data directory is damaged", step);
 
         r = data_directory_remove_scratch(path, c->job, reterr);
         if (r < 0)
@@ -94,7 +103,7 @@ static int restore_data(const Call *c, const char *step, const json_t *note, cha
 /* ---- back ---- */
 
 int places_restore(const Call *c, const json_t *places, char **reterr) {
-        int changed = call_each_note(c, NOTE, restore_data, reterr), r = changed;
+        int changed = call_each_note(c, &note_kind, restore_data, reterr), r = changed;
 
         /* What lies in another comes first. */
         for (size_t i = json_array_size(places); i > 0 && r >= 0; i--) {
@@ -106,14 +115,14 @@ int places_restore(const Call *c, const json_t *places, char **reterr) {
 
 /* ---- what is different ---- */
 
-int places_compare(const json_t *places, json_t *list) {
+int places_compare(const json_t *places, char ***list) {
         json_t *place;
         size_t i;
 
         json_array_foreach (places, i, place) {
                 _cleanup_free_ char *difference = data_place_difference(place);
 
-                if (difference && json_array_append_new(list, json_string(difference)) < 0)
+                if (difference && strv_append(list, difference) < 0)
                         return -ENOMEM;
         }
         return 0;

@@ -21,4 +21,4 @@ int places_any_prepared(const Call *c, char **reterr) _must_check_;
 int places_restore(const Call *c, const json_t *places, char **reterr) _must_check_;
 
 /* Appends a sentence for each that is different now. */
-int places_compare(const json_t *places, json_t *list) _must_check_;
+int places_compare(const json_t *places, char ***list) _must_check_;

@@ -4,15 +4,7 @@
 #include "method.h"
 #include "stage.h"
 
-/* ---- block.c: a drop-in that keeps dh-etcd from starting, across reboots ---- */
-
-int block_set(const Call *c, char **reterr) _must_check_;
-/* Takes effect without a reload of systemd. */
-int block_lift(const Call *c, char **reterr) _must_check_;
-/* Blocks or unblocks as it was before the job. Returns 1 if the job has done either. */
-int block_undo(const Call *c, char **reterr) _must_check_;
-
-/* ---- restore-data.c ---- */
+/* ---- methods/restore.c ---- */
 
 /* Puts the data back that the job has swapped; etcd is stopped for that. Returns 1 if anything was changed. */
 int restore_undo(const Call *c, char **reterr) _must_check_;

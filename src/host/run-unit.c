@@ -12,8 +12,7 @@
 #include "basic/string-util.h"
 #include "method.h"
 #include "protocol/method-files.h"
-#include "systemd/unit-properties.h"
-#include "systemd/unit-run.h"
+#include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 #include "writable.h"
 
@@ -23,28 +22,6 @@
 
 static void pause_shortly(void) {
         (void) nanosleep(&(struct timespec){ .tv_nsec = PAUSE_NSEC }, NULL);
-}
-
-static int method_unit_message(const Call *c, const char *unit, char *const *writable, sd_bus_message **ret) {
-        static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
-        const char *const argv[] = { program, c->method, c->job, c->step, NULL };
-        _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
-        UnitProperties p;
-        int r;
-
-        if (!title)
-                return -ENOMEM;
-
-        r = unit_properties_open(c->bus, unit, title, &p);
-        if (r < 0)
-                return r;
-
-        unit_property(&p, "Type", "s", "oneshot");
-        unit_property(&p, "AddRef", "b", 1);
-        unit_property_command(&p, argv, NULL);
-        unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c) + GRACE);
-        unit_property_writable(&p, writable);
-        return unit_properties_close(&p, ret);
 }
 
 /* ---- the end ---- */
@@ -94,23 +71,31 @@ static bool is_same_request(const Call *c, const MethodFiles *files) {
 
 /* PID 1 may not yet have unloaded an ended unit of the same name. */
 static int run_method_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+        static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
+        _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
         uint64_t deadline = now_boot() + EXISTS_TIMEOUT;
+        _cleanup_strv_ char **writable = NULL;
+        int r;
 
+        if (!title)
+                return -ENOMEM;
+
+        r = call_find_writable(c, &writable, reterr);
+        if (r < 0)
+                return r;
+
+        const TransientUnit u = {
+                .name = unit,
+                .description = title,
+                .type = "oneshot",
+                .argv = (const char *const[]){ program, c->method, c->job, c->step, NULL },
+                .start_timeout = call_timeout(c) + GRACE,
+                .writable = writable,
+        };
         for (;;) {
-                _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
                 _cleanup_free_ char *result = NULL, *why = NULL;
-                _cleanup_strv_ char **writable = NULL;
-                int r;
 
-                r = call_find_writable(c, &writable, reterr);
-                if (r < 0)
-                        return r;
-
-                r = method_unit_message(c, unit, writable, &m);
-                if (r < 0)
-                        return r;
-
-                r = unit_run(c->bus, m, unit, call_timeout(c) + GRACE, &result, &why);
+                r = transient_unit_run(c->bus, &u, call_timeout(c) + GRACE, &result, &why);
                 if (r == -EEXIST && now_boot() < deadline) {
                         pause_shortly();
                         continue;

@@ -8,22 +8,28 @@
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
-#define NOTE "unit-files"
+static const NoteKind note_kind = { "unit-files" };
 
 int unit_files_begin(const Call *c, char **reterr) {
         _cleanup_free_ char *made = format("%s/" SNAPSHOTS_FOLDER "/%s" SNAPSHOT_MADE, c->dir, c->step);
-        _cleanup_json_ json_t *note = json_object();
-        int r = made && note ? call_note(c, NOTE, note, reterr) : -ENOMEM;
+        int r;
 
-        return r < 0 ? r : snapshot_remove(made, reterr);
+        if (!made)
+                return -ENOMEM;
+
+        r = call_note(c, &note_kind, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        return snapshot_remove(made, reterr);
 }
 
 /* Once: what is changed from then on is somebody else's. */
-static int take_made(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int take_made(const Call *c, const char *step, const void *note, char **reterr) {
         _cleanup_free_ char *path = call_snapshot(c, step);
         int r = path ? snapshot_take_copy(path, "", host_unit_files, reterr) : -ENOMEM;
 
-        return r < 0 && r != -ENOENT ? r : call_forget_note(c, step, NOTE, reterr);
+        return r < 0 && r != -ENOENT ? r : call_forget_note(c, step, &note_kind, reterr);
 }
 
 int unit_files_end(const Call *c, char **reterr) {
@@ -31,5 +37,5 @@ int unit_files_end(const Call *c, char **reterr) {
 }
 
 int unit_files_end_all(const Call *c, char **reterr) {
-        return call_each_note(c, NOTE, take_made, reterr);
+        return call_each_note(c, &note_kind, take_made, reterr);
 }

@@ -68,7 +68,7 @@ static int add_snapshots(char ***list, const Call *c, char **reterr) {
 /* Adds where etcd's data was when the job began: config.yaml, which names it, may have been reverted or removed
  * since. */
 static int add_places(char ***list, const Call *c) {
-        _cleanup_json_ json_t *before = NULL;
+        _cleanup_(snapshot_note_done) SnapshotNote before = {};
         _cleanup_free_ char *first = NULL;
         json_t *place;
         size_t i;
@@ -76,7 +76,7 @@ static int add_places(char ***list, const Call *c) {
 
         if (first_snapshot(c, &first, NULL) < 0 || read_snapshot_note(first, &before, NULL) < 0)
                 return 0;
-        json_array_foreach (json_object_get(before, "places"), i, place) {
+        json_array_foreach (before.places, i, place) {
                 DataPlace p;
 
                 if (r >= 0 && data_place_find(json_get_string(place, "path") ?: "", &p, NULL) >= 0)
@@ -93,7 +93,7 @@ static int add_for_method(char ***list, const Call *c, char **reterr) {
         if (c->flags & METHOD_DATA_ONLY)
                 return 0;
 
-        r = strv_append(list, "-/run/systemd/system"); /* for transfer-watch.c */
+        r = strv_append(list, "-/run/systemd/system"); /* for member.c and transfer-watch.c */
         if (r < 0)
                 return r;
         if (!(c->flags & METHOD_UNDOES))

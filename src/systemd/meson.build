@@ -7,6 +7,8 @@ systemd_sources = files(
   'host-state.c',
   'journal.c',
   'polkit.c',
+  'stopped-member.c',
+  'transient-unit.c',
   'unit-dependents.c',
   'unit-failure.c',
   'unit-io.c',

@@ -10,6 +10,13 @@
 
 #define UNITS_MAX 1024U
 
+/* A unit whose start is still queued counts. A batch job in progress does not: it may be the very command that asks for the stop, and is not to be repeated. */
+static bool is_meant_to_run(const UnitState *s) {
+        if (streq(s->type, "oneshot") && streq(s->active_state, "activating"))
+                return false;
+        return unit_runs(s) || (s->job != 0 && !unit_has_processes(s));
+}
+
 int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, char **reterr) {
         _cleanup_strv_ char **seen = NULL, **running = NULL;
         int r;
@@ -32,7 +39,7 @@ int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, char **rete
                 if (r < 0)
                         return r;
 
-                if (i > 0 && unit_runs(&state) && strv_append(&running, seen[i]) < 0)
+                if (i > 0 && is_meant_to_run(&state) && strv_append(&running, seen[i]) < 0)
                         return -ENOMEM;
 
                 STRV_FOREACH (next, state.stops)

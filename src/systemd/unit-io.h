@@ -20,7 +20,7 @@ typedef struct UnitIo {
 /* Closes and removes the file. */
 void unit_io_done(UnitIo *io);
 
-/* These make regular files that only root can open, for StandardInputFile= and unit_property_output(). */
+/* These make regular files that only root can open, for the input and output of a TransientUnit. */
 int unit_io_open_input(const char *unit, const char *text, UnitIo *ret, char **reterr) _must_check_;
 int unit_io_open_output(const char *unit, UnitIo *ret, char **reterr) _must_check_;
 

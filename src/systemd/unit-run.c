@@ -189,6 +189,11 @@ int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t ti
         return r < 0 ? r : unit_run(bus, call, unit, timeout, NULL, reterr);
 }
 
+void unit_reset_failed(sd_bus *bus, const char *unit) {
+        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ResetFailedUnit", NULL, NULL,
+                                  "s", unit);
+}
+
 int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = new_call(bus, "GetJob", &call, "u", id);

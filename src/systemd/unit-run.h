@@ -27,6 +27,9 @@ void unit_release(sd_bus *bus, const char *unit);
 /* StartUnit, StopUnit or RestartUnit, mode "replace". */
 int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, char **reterr) _must_check_;
 
+/* Clears a unit's failure and its start limit. */
+void unit_reset_failed(sd_bus *bus, const char *unit);
+
 /* Waits for an existing systemd job. Returns -ENXIO if it no longer exists. */
 int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, char **reterr) _must_check_;
 

@@ -17,9 +17,11 @@ void unit_state_done(UnitState *s) {
         free(s->result);
         free(s->program);
         free(s->user);
+        free(s->type);
         free(s->status_text);
         strv_free(s->environment);
         strv_free(s->stops);
+        strv_free(s->drop_ins);
         *s = (UnitState){};
 }
 
@@ -109,8 +111,13 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 const char *name;
                 char **value;
         } strings[] = {
-                { "LoadState", &s->load_state }, { "ActiveState", &s->active_state }, { "SubState", &s->sub_state },
-                { "Result", &s->result },        { "StatusText", &s->status_text },   { "User", &s->user },
+                { "LoadState", &s->load_state },
+                { "ActiveState", &s->active_state },
+                { "SubState", &s->sub_state },
+                { "Result", &s->result },
+                { "StatusText", &s->status_text },
+                { "User", &s->user },
+                { "Type", &s->type },
         };
         const char *text;
         const void *bytes;
@@ -142,6 +149,8 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 return sd_bus_message_read(m, "v", "(uo)", &s->job, &text);
         if (streq(name, "NeedDaemonReload"))
                 return read_bool(m, &s->stale);
+        if (streq(name, "DropInPaths"))
+                return append_strings(m, &s->drop_ins);
         if (propagates_stop(name))
                 return append_strings(m, &s->stops);
         if (streq(name, "Environment"))

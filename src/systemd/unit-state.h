@@ -26,7 +26,9 @@ typedef struct UnitState {
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
         char *user;         /* of a service: its User=, which is "" for root */
         char *program;      /* of its first ExecStart=; NULL: it has none */
+        char *type;         /* of a service */
         char **stops;       /* the units to which systemd passes on a stop of this one */
+        char **drop_ins;    /* those that systemd has read */
         bool stale;         /* its files have changed since systemd read them */
 } UnitState;
 

@@ -121,9 +121,25 @@ static void test_clock_is_ahead(void **state) {
         assert_old(NULL, 9, 2, "");
 }
 
+static void test_the_decision_needs_no_disk(void **state) {
+        Entry items[] = {
+                { (char *) "open", 1, false },
+                { (char *) "old", 2, false },
+                { (char *) "done", 3, true },
+                { (char *) "new", 4, false },
+        };
+        _cleanup_strv_ char **old = NULL;
+
+        assert_int_equal(choose_old((Entries){ items, ELEMENTSOF(items) }, "open", &(HistoryLimits){ 1, 1 }, 5, &old),
+                         0);
+        assert_int_equal(strv_length(old), 1);
+        assert_string_equal(old[0], "old");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_names),
+                cmocka_unit_test(test_the_decision_needs_no_disk),
                 cmocka_unit_test_setup_teardown(test_nothing_there, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_by_number_of_jobs, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_what_succeeded_counts_apart, make_dir, drop_dir),

@@ -10,7 +10,7 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "systemd/unit-properties.h"
+#include "systemd/transient-unit.h"
 #include "systemd/unit-run.h"
 
 #define UNIT "dh-etcd.service"
@@ -325,14 +325,10 @@ static void test_attach(void **state) {
 }
 
 static void test_transient(void **state) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        const TransientUnit u = { .name = UNIT, .type = "exec", .argv = (const char *const[]){ "/bin/true", NULL } };
         Fixture *f = *state;
-        UnitProperties p;
 
-        assert_int_equal(unit_properties_open(f->client, UNIT, "test", &p), 0);
-        unit_property(&p, "Type", "s", "exec");
-        assert_int_equal(unit_properties_close(&p, &m), 0);
-        assert_int_equal(unit_run(f->client, m, UNIT, LONG, NULL, NULL), 0);
+        assert_int_equal(transient_unit_run(f->client, &u, LONG, NULL, NULL), 0);
 }
 
 static void test_enable_reloads(void **state) {

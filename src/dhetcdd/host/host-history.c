@@ -75,16 +75,12 @@ static int newest_first(const void *a, const void *b) {
         return strcmp(x->job, y->job);
 }
 
-int host_history_old(const char *records, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret,
-                     char **reterr) {
-        _cleanup_(entries_done) Entries e = { .n = 0 };
+/* The decision itself, which reads neither the disk nor the clock. It sorts the entries. */
+static int choose_old(Entries e, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret) {
         _cleanup_strv_ char **old = NULL;
         unsigned newer[2] = { 0, 0 };
         int r;
 
-        r = list(records, &e, reterr);
-        if (r < 0)
-                return r;
         if (e.n > 0) {
                 uint64_t second;
 
@@ -108,4 +104,16 @@ int host_history_old(const char *records, const char *open_job, const HistoryLim
         }
         *ret = TAKE_PTR(old);
         return 0;
+}
+
+int host_history_old(const char *records, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret,
+                     char **reterr) {
+        _cleanup_(entries_done) Entries e = {};
+        int r;
+
+        r = list(records, &e, reterr);
+        if (r < 0)
+                return r;
+
+        return choose_old(e, open_job, limits, now, ret);
 }

@@ -48,6 +48,7 @@ static const char *const within[][2] = {
         { "OwnDataDirectory", "ended" },
         { "Defragment", "stopped" },
         { "Defragment", "replaced" },
+        { "Defragment", "unblocked" },
         { "Defragment", "ended" },
         { "Renew", "made" },
         { "Renew", "swapped" },

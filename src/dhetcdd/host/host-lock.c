@@ -9,6 +9,7 @@
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "host-operation.h"
+#include "systemd/stopped-member.h"
 
 #define FORMER_LOCK "former-lock.json"
 #define ROOM (1024U * 1024U) /* bytes; what is written while a job is undone is far less */
@@ -19,12 +20,13 @@ static char *job_path(const char *job, const char *name) {
         return format("%s/%s/%s", DHETCD_HOST_DIR, job, name);
 }
 
-/* The lock that the job has taken over from another one; NULL: none. */
-static json_t *read_former_lock(const char *job) {
+/* Reads the lock that the job has taken over from another one. Returns -ENOENT if there is none. */
+static int read_former_lock(const char *job, HostLock *ret, char **reterr) {
         _cleanup_free_ char *path = job_path(job, FORMER_LOCK);
-        json_t *lock = NULL;
 
-        return json_file_read(path, &lock, NULL) >= 0 ? lock : NULL;
+        if (!path)
+                return -ENOMEM;
+        return lock_file_load(path, ret, reterr);
 }
 
 static int write_json(HostOperation *op, const char *path, const json_t *v) {
@@ -86,22 +88,22 @@ static int taken_over(HostOperation *op, const char *coordinator, const char *ou
 
 /* Nobody goes on with a job that another host has ended: neither this one nor those of `lost`. */
 static int check_outcome(HostOperation *op, char *const *lost) {
-        _cleanup_json_ json_t *ended = host_outcome_read(op->job);
-        const char *by = json_get_string(ended, "by");
+        _cleanup_(outcome_file_done) HostOutcome ended = {};
 
-        if (!ended || (by && (streq(by, op->by) || strv_contains(lost, by))))
+        if (!host_outcome_find(op->job, &ended))
                 return 0;
-        return taken_over(op, by ?: "another host", json_get_string(ended, "outcome") ?: "see that host");
+        if (ended.by && (streq(ended.by, op->by) || strv_contains(lost, ended.by)))
+                return 0;
+        return taken_over(op, ended.by ?: "another host", ended.outcome ?: "see that host");
 }
 
 bool host_lock_was_taken(const HostOperation *op) {
         _cleanup_(host_lock_done) HostLock lock = {};
-        _cleanup_json_ json_t *former = NULL;
+        _cleanup_(host_lock_done) HostLock former = {};
 
         if (host_lock_read(&lock, NULL) <= 0)
                 return false;
-        former = read_former_lock(lock.job);
-        return streq(json_get_string(former, "job"), op->job);
+        return read_former_lock(lock.job, &former, NULL) >= 0 && streq(former.job, op->job);
 }
 
 /* 1: the operation's own job has locked this host, and it is asked by who works on the job; 0: nobody has. */
@@ -127,8 +129,8 @@ int host_lock_check(HostOperation *op) {
 /* ---- locking ---- */
 
 static int write_lock(HostOperation *op, const char *coordinator) {
-        _cleanup_json_ json_t *lock = json_pack("{ss ss sI}", "job", op->job, "coordinator", coordinator, "since_usec",
-                                                (json_int_t) now_real());
+        _cleanup_json_ json_t *lock =
+                lock_file_write(&(HostLock){ .job = op->job, .coordinator = coordinator, .since_usec = now_real() });
 
         return write_json(op, HOST_LOCK_PATH, lock);
 }
@@ -142,17 +144,24 @@ static int keep_other(HostOperation *op, const char *instead_of) {
 
         if (r < 0 || !streq(lock.job, instead_of))
                 return r < 0 ? r : 0;
-        other = json_pack("{ss ss sI}", "job", lock.job, "coordinator", lock.coordinator, "since_usec",
-                          (json_int_t) lock.since_usec);
+        other = lock_file_write(&lock);
         r = write_json(op, kept, other);
         return r < 0 ? r : 1;
 }
 
 /* A call that was under way while its job was ended comes too late. */
 static int check_not_ended(HostOperation *op) {
-        _cleanup_json_ json_t *ended = host_outcome_read(op->job);
+        _cleanup_(outcome_file_done) HostOutcome ended = {};
 
-        return ended ? host_operation_refuse(op, "job %s has already ended on this host", op->job) : 0;
+        if (host_outcome_find(op->job, &ended))
+                return host_operation_refuse(op, "job %s has already ended on this host", op->job);
+        return 0;
+}
+
+static bool is_plan_of(const json_t *json, const char *job) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+
+        return portable_plan_read(json, &plan, NULL) >= 0 && streq(plan.job.job, job);
 }
 
 int host_do_lock(HostOperation *op) {
@@ -162,8 +171,7 @@ int host_do_lock(HostOperation *op) {
         int r;
 
         if (!op->job || !coordinator || address_check(coordinator) < 0 ||
-            (instead_of && !job_id_is_valid(instead_of)) ||
-            (plan && !streq(json_get_string(json_object_get(plan, "job"), "job"), op->job)))
+            (instead_of && !job_id_is_valid(instead_of)) || (plan && !is_plan_of(plan, op->job)))
                 return host_operation_refuse(op,
                                              "Lock needs a job, the address of the job's host, and that job's plan");
         r = instead_of ? keep_other(op, instead_of) : 0;
@@ -192,52 +200,53 @@ int host_do_lock(HostOperation *op) {
         return r;
 }
 
-/* root at a terminal says none. */
+/* A manual Unlock passes no outcome; then none is recorded. */
 static int write_outcome(HostOperation *op, const char *how) {
-        _cleanup_free_ char *path = job_path(op->job, "outcome.json");
+        _cleanup_free_ char *path = host_outcome_path(op->job);
         _cleanup_json_ json_t *outcome =
-                json_pack("{ss* ss* sI}", "outcome", how, "by", op->by, "time_usec", (json_int_t) now_real());
+                outcome_file_write(&(HostOutcome){ .outcome = how, .by = op->by, .time_usec = now_real() });
 
         return how ? write_json(op, path, outcome) : 0;
 }
 
 /* For whoever takes the job over next, should the new host be lost, too. */
-static int note_lost(HostOperation *op, json_t *plan, char *const *lost) {
+static int note_lost(HostOperation *op, PortablePlan *kept, char *const *lost) {
         _cleanup_free_ char *path = host_plan_path(op->job);
-        json_t *host;
-        size_t i;
 
-        json_array_foreach (json_object_get(json_object_get(plan, "plan"), "hosts"), i, host)
-                if (strv_contains(lost, json_get_string(host, "address")) &&
-                    json_object_set_new(host, "lost", json_true()) < 0)
-                        return -ENOMEM;
-        return write_json(op, path, plan);
+        FOREACH_ITEM (host, &kept->plan, hosts)
+                if (strv_contains(lost, host->address))
+                        ((RosterHost *) host)->lost = true;
+        return portable_plan_save(path, kept, &op->why);
 }
 
 int host_do_take_lock(HostOperation *op) {
         char *const *lost = op->request.take_lock.from;
         const char *coordinator = op->request.take_lock.coordinator, *outcome;
-        _cleanup_json_ json_t *plan = NULL, *ended = NULL;
+        _cleanup_(outcome_file_done) HostOutcome ended = {};
+        _cleanup_(portable_plan_done) PortablePlan kept = {};
         _cleanup_(host_lock_done) HostLock lock = {};
-        bool ours;
+        bool known, ours;
         int r;
 
         if (!op->job || !coordinator || address_check(coordinator) < 0 || strv_length(lost) == 0)
                 return host_operation_refuse(op,
                                              "TakeLock needs a job, the lost hosts, and the address of the new host");
-        plan = host_plan_read(op->job);
-        ended = host_outcome_read(op->job);
+        known = host_plan_find(op->job, &kept);
+        outcome = host_outcome_find(op->job, &ended) ? ended.outcome : NULL;
         r = host_lock_read(&lock, &op->why);
         if (r < 0)
                 return r;
         ours = r > 0 && streq(lock.job, op->job);
-        outcome = json_get_string(ended, "outcome");
-        op->answer = json_pack("{sb sb ss? sb sb}", "known", plan != NULL, "locked", ours || (plan && !outcome),
-                               "outcome", outcome, "revert", ours && json_is_true(json_object_get(plan, "revert")),
-                               "decided", json_is_true(json_object_get(json_object_get(plan, "plan"), "decided")));
+        op->answer = take_lock_answer_write(&(TakeLockAnswer){
+                .known = known,
+                .locked = ours || (known && !outcome),
+                .outcome = outcome,
+                .revert = ours && kept.revert,
+                .decided = kept.plan.decided,
+        });
         if (!op->answer)
                 return -ENOMEM;
-        if (!plan)
+        if (!known)
                 return 0;
         if (!ours && outcome) { /* nothing is left to do; only the new host is heeded */
                 r = check_outcome(op, lost);
@@ -252,7 +261,7 @@ int host_do_take_lock(HostOperation *op) {
         else
                 r = check_outcome(op, lost);
         if (r >= 0)
-                r = note_lost(op, plan, lost);
+                r = note_lost(op, &kept, lost);
         if (r >= 0)
                 r = write_lock(op, coordinator);
         if (r < 0)
@@ -266,23 +275,63 @@ int host_do_take_lock(HostOperation *op) {
 
 /* 1: the job whose lock this one has taken over has it again, as this one was rolled back. */
 static int restore_former_lock(HostOperation *op) {
-        _cleanup_free_ char *kept = job_path(op->job, FORMER_LOCK);
-        _cleanup_json_ json_t *lock = NULL;
-        int r = json_file_read(kept, &lock, &op->why);
+        _cleanup_(host_lock_done) HostLock former = {};
+        int r;
 
+        r = read_former_lock(op->job, &former, &op->why);
         if (r == -ENOENT)
                 return 0;
-        if (r >= 0)
-                r = json_file_write(HOST_LOCK_PATH, lock, &op->why);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        r = lock_file_save(HOST_LOCK_PATH, &former, &op->why);
+        if (r < 0)
+                return r;
+        return 1;
 }
 
 /* The job whose lock this one has taken over has ended with it. */
 static void prune_other(HostOperation *op) {
-        _cleanup_json_ json_t *other = read_former_lock(op->job);
+        _cleanup_(host_lock_done) HostLock former = {};
 
-        if (job_id_is_valid(json_get_string(other, "job")))
-                host_prune(op->host, json_get_string(other, "job"));
+        if (read_former_lock(op->job, &former, NULL) >= 0 && job_id_is_valid(former.job))
+                host_prune(op->host, former.job);
+}
+
+/* These units cannot be started without starting etcd. */
+static void give_up_stopped_units(HostOperation *op) {
+        _cleanup_(stopped_units_done) StoppedUnits stopped = {};
+
+        if (stopped_units_find(&stopped, NULL) == 0)
+                return;
+
+        STRV_FOREACH (unit, stopped.units)
+                host_operation_event(op, EVENT_WARNING, LOG_WARNING, NULL,
+                                     "%s was stopped with %s, and stays stopped; see: systemctl status %s", *unit,
+                                     DH_ETCD_UNIT, *unit);
+        (void) (stopped_units_forget(NULL) < 0);
+}
+
+/* A member that a successful job leaves stopped was removed, and its host may be used again. Any other block across boots stays, because nothing proves that the member has the right data. */
+static int release_member(HostOperation *op, bool succeeded) {
+        BlockScope scope = succeeded && path_exists(START_BLOCK_PATH) != 0 ? BLOCK_ACROSS_BOOTS : BLOCK_UNTIL_BOOT;
+        int r;
+
+        r = start_block_lift(op->job, scope, &op->why);
+        if (r < 0)
+                return r;
+        if (r > 0)
+                (void) sd_bus_call_method_async(sd_bus_message_get_bus(op->callers[0]), NULL, SYSTEMD_SERVICE,
+                                                SYSTEMD_PATH, SYSTEMD_MANAGER, "Reload", NULL, NULL, NULL);
+
+        if (path_exists(START_BLOCK_PATH) > 0)
+                host_operation_event(
+                        op, EVENT_WARNING, LOG_WARNING, NULL,
+                        "An unfinished job has blocked the start of %s. If the member's data is in order, run: rm %s",
+                        DH_ETCD_UNIT, START_BLOCK_PATH);
+        else
+                give_up_stopped_units(op);
+        return 0;
 }
 
 static int remove_lock(HostOperation *op) {
@@ -307,8 +356,16 @@ int host_do_unlock(HostOperation *op) {
                 return locked;
         op->error_name = NULL;
         r = host_room_free(op->job);
-        if (r >= 0)
-                r = write_outcome(op, how);
+        if (r < 0)
+                return r;
+
+        if (locked > 0) {
+                r = release_member(op, streq(how, "succeeded"));
+                if (r < 0)
+                        return r;
+        }
+
+        r = write_outcome(op, how);
         HOST_FAILPOINT(op, "outcome");
         if (r >= 0 && locked > 0) {
                 r = streq(how, "rolled-back") ? restore_former_lock(op) : 0;
@@ -331,19 +388,24 @@ int host_do_recall(HostOperation *op) {
         _cleanup_free_ char *plan = op->job ? host_plan_path(op->job) : NULL,
                             *own = op->job ? format("%s/%s/job.json", DHETCD_JOBS_DIR, op->job) : NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
-        _cleanup_json_ json_t *outcome = NULL;
+        _cleanup_(outcome_file_done) HostOutcome ended = {};
+        RecallAnswer answer = {};
         int r;
 
         if (!plan || !own)
                 return host_operation_refuse(op, "Recall needs a job");
-        outcome = host_outcome_read(op->job);
+
+        if (host_outcome_find(op->job, &ended))
+                answer = (RecallAnswer){ .outcome = ended.outcome ?: "unknown", .by = ended.by };
+
         r = host_lock_read(&lock, &op->why);
         if (r < 0)
                 return r;
-        op->answer =
-                json_pack("{sb sb so* ss? ss?}", "known", path_exists(plan) != 0, "job", path_exists(own) != 0, "lock",
-                          r > 0 ? json_pack("{ss ss}", "job", lock.job, "coordinator", lock.coordinator) : NULL,
-                          "outcome", outcome ? json_get_string(outcome, "outcome") ?: "unknown" : NULL, "by",
-                          json_get_string(outcome, "by"));
+
+        answer.known = path_exists(plan) != 0;
+        answer.job = path_exists(own) != 0;
+        answer.lock.job = lock.job;
+        answer.lock.coordinator = lock.coordinator;
+        op->answer = recall_answer_write(&answer);
         return op->answer ? 0 : -ENOMEM;
 }

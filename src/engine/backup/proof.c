@@ -12,8 +12,7 @@
 #include "basic/untrusted-path.h"
 #include "disk/backup/backup-store.h"
 #include "protocol/proof.h"
-#include "systemd/unit-properties.h"
-#include "systemd/unit-run.h"
+#include "systemd/transient-unit.h"
 
 #define FOLDERS_MAX 256U
 #define LOGINS_MAX (2 * FOLDERS_MAX)
@@ -152,34 +151,29 @@ static const char *find_etcd(const HostFacts *own) {
 }
 
 /* The unit ends with the worker's, so a job that is canceled does not wait for it. */
-static int proof_message(Work *w, const Backup *b, sd_bus *bus, const char *unit, const char *scratch,
-                         sd_bus_message **ret) {
+static int run_proof_on(Work *w, const Backup *b, sd_bus *bus, const char *unit, const char *scratch, char **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *own_unit = NULL;
-        UnitProperties p;
-        int r;
 
-        r = unit_properties_open(bus, unit, "Verifying a backup in a throwaway etcd", &p);
-        if (r < 0)
-                return r;
+        (void) sd_pid_get_unit(0, &own_unit);
 
-        unit_property(&p, "Type", "s", "oneshot");
-        unit_property(&p, "AddRef", "b", 1); /* keeps the exit status until the connection is closed */
-        unit_property_command(&p, (const char *const[]){ program, "prove", w->dir, NULL }, NULL);
-        unit_property(&p, "StandardInputFile", "s", b->path);
-        unit_property(&p, "StandardOutput", "s", "journal");
-        unit_property(&p, "TimeoutStartUSec", "t", w->config->sync_timeout_usec);
-        if (sd_pid_get_unit(0, &own_unit) >= 0)
-                unit_property(&p, "BindsTo", "as", 1, own_unit);
-        unit_property_writable(&p, (char *[]){ w->dir, (char *) scratch, NULL });
-        return unit_properties_close(&p, ret);
+        const TransientUnit u = {
+                .name = unit,
+                .description = "Verifying a backup in a throwaway etcd",
+                .type = "oneshot",
+                .argv = (const char *const[]){ program, "prove", w->dir, NULL },
+                .start_timeout = w->config->sync_timeout_usec,
+                .input = b->path,
+                .binds_to = own_unit,
+                .writable = (char *[]){ w->dir, (char *) scratch, NULL },
+        };
+        return transient_unit_run(bus, &u, u.start_timeout + UNIT_GRACE, NULL, reterr);
 }
 
 static int run_proof_unit(Work *w, const Backup *b, const char *scratch, char **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r;
 
         if (!unit)
@@ -194,10 +188,7 @@ static int run_proof_unit(Work *w, const Backup *b, const char *scratch, char **
         if (r < 0)
                 return r;
 
-        r = proof_message(w, b, bus, unit, scratch, &m);
-        if (r < 0)
-                return r;
-        return unit_run(bus, m, unit, w->config->sync_timeout_usec + UNIT_GRACE, NULL, reterr);
+        return run_proof_on(w, b, bus, unit, scratch, reterr);
 }
 
 static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, char **reterr) {

@@ -26,6 +26,16 @@
 DEFINE_CLEANUP(BIO *, BIO_free_all)
 DEFINE_CLEANUP(EVP_PKEY *, EVP_PKEY_free)
 
+/* clang-format off */
+DEFINE_RECORD(KeyPair, key_pair,
+        FIELD(cert, .required = true),
+        FIELD(key, .required = true),
+        FIELD(old, .required = true),
+        FIELD(new_cert, .required = true),
+        FIELD(new_key, .required = true),
+        FIELD(trusted, .empty = EMPTY_OMIT));
+/* clang-format on */
+
 enum { JOIN = 1, LINK, SWAP, UNLINK, PART };
 
 void free_secret_text(char **text) {
@@ -86,7 +96,8 @@ static int copy_of(const Stage *s, const char *path, char **ret, char **reterr) 
         return *ret ? 0 : -ENOMEM;
 }
 
-int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, json_t **ret, char **reterr) {
+int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, Pool **pool, KeyPair *ret,
+                  char **reterr) {
         const char *cert_path = cert_copy + strlen(s->copies), *key_path = key_copy + strlen(s->copies);
         _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
         _cleanup_free_ char *old = NULL, *found = NULL;
@@ -107,19 +118,23 @@ int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, j
                 return fail(reterr, -EKEYREJECTED, "%s is not the key of the certificate %s", key_path, cert_path);
 
         old = certificates_in(cert);
-        *ret = json_pack("{ss ss ss}", "cert", cert_path, "key", key_path, "old", old);
-        return *ret ? 0 : -ENOMEM;
+        *ret = (KeyPair){
+                .cert = pool_strdup(pool, cert_path),
+                .key = pool_strdup(pool, key_path),
+                .old = pool_strdup(pool, old),
+        };
+        return ret->cert && ret->key && ret->old ? 0 : -ENOMEM;
 }
 
-int key_pair_set_new(json_t *pair, const char *cert, const char *key, char **reterr) {
+int key_pair_set_new(KeyPair *pair, const char *cert, const char *key, Pool **pool, char **reterr) {
         _cleanup_free_ char *chain = certificates_in(cert);
 
         if (!chain || !belong_together(chain, key))
-                return fail(reterr, -EKEYREJECTED, "the package has no certificate with its key for %s",
-                            json_get_string(pair, "cert"));
-        if (json_object_update_new(pair, json_pack("{ss ss}", "new_cert", chain, "new_key", key)) < 0)
-                return -ENOMEM;
-        return 0;
+                return fail(reterr, -EKEYREJECTED, "the package has no certificate with its key for %s", pair->cert);
+
+        pair->new_cert = pool_strdup(pool, chain);
+        pair->new_key = pool_strdup(pool, key);
+        return pair->new_cert && pair->new_key ? 0 : -ENOMEM;
 }
 
 /* ---- one line of the table ---- */
@@ -127,7 +142,8 @@ int key_pair_set_new(json_t *pair, const char *cert, const char *key, char **ret
 /* The userdata of the call. */
 typedef struct Line {
         unsigned number;
-        const json_t *pairs;
+        const KeyPair *pairs;
+        size_t n_pairs;
         const char *before_link; /* the snapshot that was taken before the line LINK */
 } Line;
 
@@ -144,8 +160,8 @@ static int link_certificate(const char *copy, const char *key_path) {
 }
 
 /* The file gets the owner, mode and attributes that it has in the snapshot from before it became a link. */
-static int unlink_certificate(const Line *line, const json_t *pair, const char *copy, const char *text) {
-        _cleanup_free_ char *original = format("%s/files%s", line->before_link, json_get_string(pair, "cert"));
+static int unlink_certificate(const Line *line, const KeyPair *pair, const char *copy, const char *text) {
+        _cleanup_free_ char *original = format("%s/files%s", line->before_link, pair->cert);
 
         if (!original)
                 return -ENOMEM;
@@ -155,20 +171,19 @@ static int unlink_certificate(const Line *line, const json_t *pair, const char *
 }
 
 /* Returns the pair's certificates after a line: the present ones, until the new one takes the first place. */
-static char *certificates_after(const json_t *pair, unsigned line, const char *cert, const char *key_text) {
+static char *certificates_after(const KeyPair *pair, unsigned line, const char *cert, const char *key_text) {
         _cleanup_(free_secret_text) char *cert_text = NULL, *all = NULL;
-        bool keeps = json_is_true(json_object_get(pair, "trusted"));
 
         if (line == JOIN)
                 return read_pem_copy(cert, &cert_text, NULL) < 0 ? NULL : certificates_in(cert_text);
 
-        all = format("%s%s", json_get_string(pair, "new_cert"), keeps ? key_text : "");
+        all = format("%s%s", pair->new_cert, pair->trusted ? key_text : "");
         return all ? certificates_in(all) : NULL;
 }
 
-static int change_files(const Line *line, const json_t *pair, const char *cert, const char *key, const char *present) {
+static int change_files(const Line *line, const KeyPair *pair, const char *cert, const char *key, const char *present) {
         _cleanup_free_ char *certificates = certificates_after(pair, line->number, cert, present);
-        const char *new_key = json_get_string(pair, "new_key");
+        const char *new_key = pair->new_key;
 
         if (!certificates)
                 return -EBADMSG;
@@ -181,7 +196,7 @@ static int change_files(const Line *line, const json_t *pair, const char *cert, 
         case JOIN:
                 return write_key_file(key, present, certificates);
         case LINK:
-                return link_certificate(cert, json_get_string(pair, "key"));
+                return link_certificate(cert, pair->key);
         case UNLINK:
                 return unlink_certificate(line, pair, cert, certificates);
         default:
@@ -190,17 +205,17 @@ static int change_files(const Line *line, const json_t *pair, const char *cert, 
 }
 
 /* The owner of a folder above may have put other files there. A new key goes only to whoever has the old one. */
-static int change_pair(const Line *line, const Stage *s, const json_t *pair, char **reterr) {
-        const char *expected = json_get_string(pair, line->number > SWAP ? "new_cert" : "old");
+static int change_pair(const Line *line, const Stage *s, const KeyPair *pair, char **reterr) {
+        const char *expected = line->number > SWAP ? pair->new_cert : pair->old;
         _cleanup_(free_secret_text) char *present = NULL;
         _cleanup_free_ char *cert = NULL, *key = NULL;
         int r;
 
-        r = copy_of(s, json_get_string(pair, "cert"), &cert, reterr);
+        r = copy_of(s, pair->cert, &cert, reterr);
         if (r < 0)
                 return r;
 
-        r = copy_of(s, json_get_string(pair, "key"), &key, reterr);
+        r = copy_of(s, pair->key, &key, reterr);
         if (r < 0)
                 return r;
 
@@ -219,8 +234,8 @@ static int change_pair(const Line *line, const Stage *s, const json_t *pair, cha
 static int change_pairs(const Call *c, const Stage *s, char **reterr) {
         const Line *line = c->userdata;
 
-        for (size_t i = 0; i < json_array_size(line->pairs); i++) {
-                int r = change_pair(line, s, json_array_get(line->pairs, i), reterr);
+        for (size_t i = 0; i < line->n_pairs; i++) {
+                int r = change_pair(line, s, line->pairs + i, reterr);
 
                 if (r < 0)
                         return r;
@@ -236,9 +251,9 @@ static char *snapshot_of_line(const Call *c, unsigned line, const char *suffix) 
         return step ? call_snapshot(c, step) : NULL;
 }
 
-static int run_line(const Call *c, json_t *pairs, unsigned line, char **reterr) {
+static int run_line(const Call *c, const KeyPair *pairs, size_t n_pairs, unsigned line, char **reterr) {
         _cleanup_free_ char *step = format("%s-%u", c->step, line), *before_link = snapshot_of_line(c, LINK, "");
-        const Line userdata = { .number = line, .pairs = pairs, .before_link = before_link };
+        const Line userdata = { .number = line, .pairs = pairs, .n_pairs = n_pairs, .before_link = before_link };
         Call one = *c;
 
         if (!step || !before_link)
@@ -249,10 +264,10 @@ static int run_line(const Call *c, json_t *pairs, unsigned line, char **reterr) 
         return stage_run(&one, change_pairs, STAGE_REPLACE, reterr);
 }
 
-int key_pairs_swap(const Call *c, json_t *pairs, char **reterr) {
+int key_pairs_swap(const Call *c, const KeyPair *pairs, size_t n_pairs, char **reterr) {
         unsigned first = JOIN;
 
-        if (json_array_size(pairs) == 0)
+        if (n_pairs == 0)
                 return 0;
 
         /* A line before the newest one that was begun would take the later lines for somebody else's changes. */
@@ -267,7 +282,7 @@ int key_pairs_swap(const Call *c, json_t *pairs, char **reterr) {
         }
 
         for (unsigned line = first; line <= PART; line++) {
-                int r = run_line(c, pairs, line, reterr);
+                int r = run_line(c, pairs, n_pairs, line, reterr);
 
                 if (r < 0)
                         return r;

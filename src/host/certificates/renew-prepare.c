@@ -19,8 +19,24 @@
 
 #define CLOCK_MARGIN_SECONDS 5
 
-char *renewal_path(const Call *c) {
+/* clang-format off */
+DEFINE_RECORD(Renewal, renewal,
+        FIELD_LIST(member, key_pair),
+        FIELD_LIST(clients, key_pair),
+        FIELD_RECORD(before, membership_record, .flat = true),
+        FIELD_RECORD(answer, renew_answer));
+/* clang-format on */
+
+static char *renewal_path(const Call *c) {
         return format("%s/" PACKAGE_FOLDER "/renewal.json", c->dir);
+}
+
+int renewal_find(const Call *c, Renewal *ret, char **reterr) {
+        _cleanup_free_ char *path = renewal_path(c);
+
+        if (!path)
+                return -ENOMEM;
+        return renewal_load(path, ret, reterr);
 }
 
 /* ---- the member ---- */
@@ -73,8 +89,9 @@ static int read_staged_config(const Stage *s, ConfigYaml **ret, char **reterr) {
         return point_to_copies(s, *ret, reterr);
 }
 
-/* *ret stays NULL for a port with auto-tls. */
-static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port, json_t **ret, char **reterr) {
+/* *ret stays empty for a port with auto-tls. */
+static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port, Pool **pool, KeyPair *ret,
+                     char **reterr) {
         bool trusted =
                 streq(port->cert_file, c->peer.trusted_ca_file) || streq(port->cert_file, c->client.trusted_ca_file);
         int r;
@@ -82,23 +99,24 @@ static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port,
         if (!port->cert_file || !port->key_file)
                 return 0;
 
-        r = key_pair_open(s, port->cert_file, port->key_file, ret, reterr);
+        r = key_pair_open(s, port->cert_file, port->key_file, pool, ret, reterr);
         if (r < 0)
                 return r;
 
-        return json_object_set_new(*ret, "trusted", json_boolean(trusted)) < 0 ? -ENOMEM : 0;
+        ret->trusted = trusted;
+        return 0;
 }
 
-static int complete_port(json_t *pair, const ConfigTls *port, char **reterr) {
+static int complete_port(KeyPair *pair, const ConfigTls *port, Pool **pool, char **reterr) {
         _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
         _cleanup_certificates_ Certificates chain = {};
         time_t soon = time(NULL) + CLOCK_MARGIN_SECONDS;
         int r;
 
-        if (!pair)
+        if (!pair->cert)
                 return 0;
         if (!port->cert_file || !port->key_file)
-                return fail(reterr, -ENOKEY, "the package has no replacement for %s", json_get_string(pair, "cert"));
+                return fail(reterr, -ENOKEY, "the package has no replacement for %s", pair->cert);
 
         r = read_pem_copy(port->cert_file, &cert, reterr);
         if (r < 0)
@@ -108,7 +126,7 @@ static int complete_port(json_t *pair, const ConfigTls *port, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = key_pair_set_new(pair, cert, key, reterr);
+        r = key_pair_set_new(pair, cert, key, pool, reterr);
         if (r < 0)
                 return r;
 
@@ -122,35 +140,37 @@ static int complete_port(json_t *pair, const ConfigTls *port, char **reterr) {
         return 0;
 }
 
-static bool is_same(const json_t *a, const json_t *b, const char *key) {
-        return streq(json_get_string(a, key), json_get_string(b, key));
+static bool is_same(const KeyPair *a, const KeyPair *b) {
+        return streq(a->cert, b->cert) && streq(a->key, b->key) && streq(a->new_cert, b->new_cert) &&
+               streq(a->new_key, b->new_key);
 }
 
-static int add_member_pairs(json_t *pairs, json_t *client, json_t *peer, char **reterr) {
-        if (!client)
+static int add_member_pairs(Renewal *renewal, const KeyPair *client, const KeyPair *peer, char **reterr) {
+        if (!client->cert)
                 return fail(reterr, -ENOKEY, "%s names no cert-file and key-file for clients", DH_ETCD_CONFIG);
-        if (json_array_append(pairs, client) < 0)
-                return -ENOMEM;
-        if (!peer || json_equal(client, peer))
+
+        renewal->member[renewal->n_member++] = *client;
+        if (!peer->cert || is_same(client, peer))
                 return 0;
-        if (is_same(client, peer, "cert") || is_same(client, peer, "key"))
+        if (streq(client->cert, peer->cert) || streq(client->key, peer->key))
                 return fail(reterr, -EUCLEAN,
                             "both ports use %s, but config_generator.sh generates a certificate for each. Give the "
                             "peer port its own copies of the certificate and key in %s",
-                            json_get_string(peer, "key"), DH_ETCD_CONFIG);
+                            peer->key, DH_ETCD_CONFIG);
 
-        return json_array_append(pairs, peer) < 0 ? -ENOMEM : 0;
+        renewal->member[renewal->n_member++] = *peer;
+        return 0;
 }
 
-static int check_authorities(const ClientFolders *folders, const json_t *pair, char **reterr) {
+static int check_authorities(const ClientFolders *folders, const KeyPair *pair, char **reterr) {
         _cleanup_certificates_ Certificates old = {}, new = {};
         int r;
 
-        r = certificates_parse(json_get_string(pair, "old"), &old, reterr);
+        r = certificates_parse(pair->old, &old, reterr);
         if (r < 0)
                 return r;
 
-        r = certificates_parse(json_get_string(pair, "new_cert"), &new, reterr);
+        r = certificates_parse(pair->new_cert, &new, reterr);
         if (r < 0)
                 return r;
 
@@ -178,10 +198,11 @@ static int unpack_server(const Call *c, const Stage *s, char **reterr) {
                           reterr);
 }
 
-static int prepare_member(const Call *c, const Stage *s, const ClientFolders *folders, json_t *renewal, char **reterr) {
+static int prepare_member(const Call *c, const Stage *s, const ClientFolders *folders, Renewal *renewal,
+                          char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *old = NULL, *new = NULL;
-        _cleanup_json_ json_t *client = NULL, *peer = NULL;
-        _cleanup_(pool_freep) Pool *pool = NULL;
+        KeyPair client = {}, peer = {};
+        Pool **pool = &renewal->pool;
         const TlsFacts *tls;
         int r;
 
@@ -189,11 +210,11 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
         if (r < 0)
                 return r;
 
-        r = open_port(s, old, &old->client, &client, reterr);
+        r = open_port(s, old, &old->client, pool, &client, reterr);
         if (r < 0)
                 return r;
 
-        r = open_port(s, old, &old->peer, &peer, reterr);
+        r = open_port(s, old, &old->peer, pool, &peer, reterr);
         if (r < 0)
                 return r;
 
@@ -205,29 +226,30 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
         if (r < 0)
                 return fail_prefix(reterr, r, "after config_packager.sh");
 
-        r = complete_port(client, &new->client, reterr);
+        r = complete_port(&client, &new->client, pool, reterr);
         if (r < 0)
                 return r;
 
-        r = complete_port(peer, &new->peer, reterr);
+        r = complete_port(&peer, &new->peer, pool, reterr);
         if (r < 0)
                 return r;
 
-        r = add_member_pairs(json_object_get(renewal, "member"), client, peer, reterr);
+        r = add_member_pairs(renewal, &client, &peer, reterr);
         if (r < 0)
                 return r;
 
-        r = check_authorities(folders, client, reterr);
+        r = check_authorities(folders, &client, reterr);
         if (r < 0)
                 return r;
 
-        if (!peer) /* the member keeps auto-tls */
+        if (!peer.cert) /* the member keeps auto-tls */
                 free(TAKE_PTR(new->peer.cert_file));
-        tls = member_tls_describe(new, /* ca_file= */ NULL, &pool);
+        tls = member_tls_describe(new, /* ca_file= */ NULL, pool);
         if (!tls)
                 return -ENOMEM;
 
-        return json_object_set_new(json_object_get(renewal, "answer"), "tls", tls_facts_write(tls)) < 0 ? -ENOMEM : 0;
+        renewal->answer.tls = pool_take_json(pool, tls_facts_write(tls));
+        return renewal->answer.tls ? 0 : -ENOMEM;
 }
 
 /* ---- the clients ---- */
@@ -259,10 +281,10 @@ static const PackageEntry *key_beside(const PackageArchive *p, const PackageEntr
 }
 
 /* A folder belongs to another account. It gets a user's new key only if it has one that etcd accepts for that user. */
-static bool find_successor(const PackageArchive *p, const Membership *m, json_t *pair) {
+static bool find_successor(const PackageArchive *p, const Membership *m, Pool **pool, KeyPair *pair) {
         _cleanup_certificates_ Certificates old = {};
 
-        if (certificates_parse(json_get_string(pair, "old"), &old, NULL) < 0 || !members_accept(m, &old))
+        if (certificates_parse(pair->old, &old, NULL) < 0 || !members_accept(m, &old))
                 return false;
 
         for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++) {
@@ -275,13 +297,13 @@ static bool find_successor(const PackageArchive *p, const Membership *m, json_t 
                 cert = package_entry_follow(p, e);
                 key = key_beside(p, e);
                 if (cert && key && is_successor(cert->data, old.items[0]))
-                        return key_pair_set_new(pair, cert->data, key->data, NULL) >= 0;
+                        return key_pair_set_new(pair, cert->data, key->data, pool, NULL) >= 0;
         }
         return false;
 }
 
 /* Returns -ENOENT if the folder has no certificate of that name. */
-static int open_folder(const Stage *s, const char *folder, const char *suffix, json_t **ret) {
+static int open_folder(const Stage *s, const char *folder, const char *suffix, Pool **pool, KeyPair *ret) {
         _cleanup_free_ char *cert = format("%s/%s/cert%s", DH_CLIENT_DIR, folder, suffix),
                             *key = format("%s/%s/key%s", DH_CLIENT_DIR, folder, suffix), *cert_copy = NULL,
                             *key_copy = NULL;
@@ -298,47 +320,55 @@ static int open_folder(const Stage *s, const char *folder, const char *suffix, j
         if (r < 0)
                 return r;
 
-        return key_pair_open(s, cert_copy, key_copy, ret, NULL);
+        return key_pair_open(s, cert_copy, key_copy, pool, ret, NULL);
 }
 
-/* Lists the folder among those whose certificate is not renewed. */
-static int keep_folder(json_t *renewal, const char *folder) {
-        (void) json_array_append_new(json_object_get(json_object_get(renewal, "answer"), "kept"), json_string(folder));
-        return 0;
+static bool is_utf8(const char *text) {
+        _cleanup_json_ json_t *json = json_string(text);
+
+        return json;
 }
 
+/* Returns 1 if the folder has a certificate that is not renewed. */
 static int prepare_folder(const Stage *s, const PackageArchive *p, const Membership *m, const char *folder,
-                          json_t *renewal) {
-        json_t *pairs = json_object_get(renewal, "clients");
-        _cleanup_json_ json_t *pair = NULL;
+                          Renewal *renewal) {
+        KeyPair pair = {};
         int r;
 
-        r = open_folder(s, folder, "", &pair);
+        r = open_folder(s, folder, "", &renewal->pool, &pair);
         if (r == -ENOENT)
-                r = open_folder(s, folder, ".pem", &pair);
+                r = open_folder(s, folder, ".pem", &renewal->pool, &pair);
         if (r == -ENOENT)
                 return 0;
         if (r == -ENOMEM)
                 return r;
-        if (r < 0)
-                return keep_folder(renewal, folder);
+        if (r < 0 || !is_utf8(pair.cert) || !is_utf8(pair.key))
+                return 1;
 
-        if (json_find(pairs, "cert", json_get_string(pair, "cert")))
-                return 0; /* folders share the files by links */
-        if (json_find(pairs, "key", json_get_string(pair, "key")) || !find_successor(p, m, pair))
-                return keep_folder(renewal, folder);
+        FOREACH_ITEM (other, renewal, clients)
+                if (streq(other->cert, pair.cert))
+                        return 0; /* folders share the files by links */
+        FOREACH_ITEM (other, renewal, clients)
+                if (streq(other->key, pair.key))
+                        return 1;
+        if (!find_successor(p, m, &renewal->pool, &pair))
+                return 1;
 
-        return json_array_append(pairs, pair) < 0 ? -ENOMEM : 0;
+        renewal->clients[renewal->n_clients++] = pair;
+        return 0;
 }
 
-static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *folders, json_t *renewal,
+static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *folders, Renewal *renewal,
                            char **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
         _cleanup_(membership_done) Membership membership = {};
         _cleanup_free_ char *path = call_package_path(c);
+        char **kept = pool_calloc(&renewal->pool, folders->n + 1, sizeof(char *));
         int r;
 
-        if (!path)
+        renewal->answer.kept = kept;
+        renewal->clients = pool_calloc(&renewal->pool, folders->n, sizeof(KeyPair));
+        if (!path || !kept || !renewal->clients)
                 return -ENOMEM;
 
         r = package_archive_read_file(path, &package, reterr);
@@ -353,32 +383,35 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
                 r = prepare_folder(s, package, &membership, folders->items[i].name, renewal);
                 if (r < 0)
                         return r;
+                if (r > 0 && is_utf8(folders->items[i].name))
+                        *kept++ = folders->items[i].name;
         }
         return 0;
 }
 
 int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
-        _cleanup_json_ json_t *membership = membership_record_write(c->request.renew.membership);
-        _cleanup_json_ json_t *renewal = json_pack("{s[] s[] sO* s{s[]}}", "member", "clients", "members",
-                                                   json_object_get(membership, "members"), "answer", "kept");
+        _cleanup_(renewal_done) Renewal renewal = {};
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_free_ char *path = renewal_path(c);
         int r;
 
-        if (!renewal || !path)
+        renewal.before.members = c->request.renew.membership->members;
+        renewal.before.n_members = c->request.renew.membership->n_members;
+        renewal.member = pool_calloc(&renewal.pool, 2, sizeof(KeyPair)); /* one for each port */
+        if (!renewal.member || !path)
                 return -ENOMEM;
 
         r = client_folders_read(s, &folders, reterr);
         if (r < 0)
                 return r;
 
-        r = prepare_clients(c, s, &folders, renewal, reterr); /* it checks the package, before the packager sees it */
+        r = prepare_clients(c, s, &folders, &renewal, reterr); /* it checks the package, before the packager sees it */
         if (r < 0)
                 return r;
 
-        r = c->request.renew.number ? prepare_member(c, s, &folders, renewal, reterr) : 0;
+        r = c->request.renew.number ? prepare_member(c, s, &folders, &renewal, reterr) : 0;
         if (r < 0)
                 return r;
 
-        return json_file_write(path, renewal, reterr);
+        return renewal_save(path, &renewal, reterr);
 }

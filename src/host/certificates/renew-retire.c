@@ -123,18 +123,14 @@ static int retire_for_peers(const Stage *s, const Retirement *retirement, char *
 int renewal_retire(const Call *c, const Stage *s, char **reterr) {
         _cleanup_(retirement_done) Retirement servers = {}, peers = {};
         _cleanup_(membership_done) Membership old = {}, new = {};
-        _cleanup_free_ char *path = renewal_path(c);
-        _cleanup_(membership_record_done) MembershipRecord renewal = {};
+        _cleanup_(renewal_done) Renewal renewal = {};
         int r;
 
-        if (!path)
-                return -ENOMEM;
-
-        r = membership_record_load(path, &renewal, reterr);
+        r = renewal_find(c, &renewal, reterr);
         if (r < 0)
                 return r;
 
-        r = membership_parse(&renewal, &old, reterr);
+        r = membership_parse(&renewal.before, &old, reterr);
         if (r < 0)
                 return r;
 

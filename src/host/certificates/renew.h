@@ -4,18 +4,25 @@
 /* Renew: this host's part of a renewal, by the request's "phase".
  *
  *   "prepare"  with "members" (deephaven/clients/membership.h), and on a member with its "number" in the delivered
- *              package. Finds the new certificates and keys, and changes nothing. Answers { "tls": the fact that the
- *              member will have, "kept": [FOLDER] of clients with a certificate that is not renewed }
- *   "member"   replaces the member's certificates and keys
+ *              package. Finds the new certificates and keys, and changes nothing. *   "member"   replaces the member's certificates and keys
  *   "clients"  replaces those of the client folders
  *   "retire"   with "members" and their new certificates: drops what verified only the old ones from files of trust */
 
 #include "deephaven/clients/membership.h"
 #include "host/stage.h"
+#include "key-pair.h"
 
-/* What "prepare" has found: { "member": [PAIR], "clients": [PAIR], "members": of its request, "answer" }. It has keys,
- * and goes with the delivered package. Caller frees. */
-char *renewal_path(const Call *c);
+/* What "prepare" has found. It has keys, and goes with the delivered package. */
+typedef struct Renewal {
+        Pool *pool;
+        KeyPair *member, *clients;
+        size_t n_member, n_clients;
+        MembershipRecord before; /* only its members */
+        RenewAnswer answer;
+} Renewal;
+DECLARE_RECORD(Renewal, renewal);
+
+int renewal_find(const Call *c, Renewal *ret, char **reterr) _must_check_;
 
 /* Both are a StageWork. */
 int renewal_prepare(const Call *c, const Stage *s, char **reterr) _must_check_;

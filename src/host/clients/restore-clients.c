@@ -11,6 +11,7 @@
 #include "deephaven/package.h"
 #include "deephaven/tls/package-tls.h"
 #include "host/restore.h"
+#include "protocol/proof.h"
 
 #define FILE_SIZE_MAX 4096U
 #define FOLDERS_MAX 1024U
@@ -57,15 +58,15 @@ static int replace_first_line(const FolderFile *f, const char *value, char **ret
         return 0;
 }
 
-static int set_password(const Stage *s, const char *folder, const json_t *login, char **reterr) {
+static int set_password(const Stage *s, const char *folder, ClientLogin login, char **reterr) {
         _cleanup_(folder_file_done) FolderFile user = {}, password = {};
 
-        if (!json_get_string(login, "user") || !json_get_string(login, "password"))
+        if (!login.user || !login.password)
                 return 0;
-        if (!read_folder_file(s, folder, "user", &user) || !first_line_is(user.text, json_get_string(login, "user")) ||
+        if (!read_folder_file(s, folder, "user", &user) || !first_line_is(user.text, login.user) ||
             !read_folder_file(s, folder, "password", &password))
                 return 0;
-        return replace_first_line(&password, json_get_string(login, "password"), reterr);
+        return replace_first_line(&password, login.password, reterr);
 }
 
 /* It is not documented which ID the file holds, nor how it is spelled. */
@@ -102,7 +103,7 @@ static int set_packaged_password(PackageEntry *e, const json_t *passwords) {
                 return -ENOMEM;
 
         name = strrchr(folder, '/');
-        password = json_get_string(json_object_get(passwords, name ? name + 1 : folder), "password");
+        password = client_login_of(passwords, name ? name + 1 : folder).password;
         if (!password || first_line_is(e->data, password))
                 return 0;
 
@@ -152,7 +153,7 @@ int restore_clients(const ConfigureRequest *request, const Stage *s, char **rete
                 return fail(reterr, r, "%s cannot be listed: %s", DH_CLIENT_DIR, strerror(-r));
 
         STRV_FOREACH (folder, folders) {
-                r = set_password(s, *folder, json_object_get(passwords, *folder), reterr);
+                r = set_password(s, *folder, client_login_of(passwords, *folder), reterr);
                 if (r < 0)
                         return r;
                 r = set_cluster_id(s, *folder, request, reterr);

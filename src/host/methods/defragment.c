@@ -11,14 +11,24 @@
 #include "basic/untrusted-path.h"
 #include "disk/data-path.h"
 #include "disk/restore-program.h"
-#include "manage-unit.h"
-#include "systemd/unit-properties.h"
-#include "systemd/unit-run.h"
+#include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
+#include "host/member.h"
 
 #define DEFRAG_UNIT "dhetcd-etcd-defrag-%s-%s.service" /* job, step */
-#define NOTE "defrag"
 #define UNIT_GRACE (15 * USEC_PER_SEC)
+
+typedef struct DefragNote {
+        const char *path; /* the data directory */
+} DefragNote;
+DECLARE_RECORD_PART(DefragNote, defrag_note);
+
+/* clang-format off */
+DEFINE_RECORD(DefragNote, defrag_note,
+        FIELD(path, .required = true));
+/* clang-format on */
+
+static const NoteKind note_kind = { "defrag", defrag_note_type };
 
 typedef struct Defrag {
         DataPlace data;
@@ -59,43 +69,35 @@ static int run_defrag_unit(const Call *c, const Defrag *d, bool check, char **re
         const char *const argv[] = { helper, "defrag", check ? "check" : "run", d->data.path, d->program, NULL };
         _cleanup_free_ char *unit = format(DEFRAG_UNIT, c->job, c->step),
                             *own = format(METHOD_UNIT, c->job, c->step, c->method);
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        UnitProperties p;
         int r;
 
         if (!unit || !own)
                 return -ENOMEM;
 
-        r = unit_properties_open(c->bus, unit, "Defragmenting a copy of etcd's database", &p);
-        if (r < 0)
-                return r;
-        unit_property(&p, "Type", "s", "oneshot");
-        unit_property_command(&p, argv, NULL);
-        unit_property(&p, "AddRef", "b", 1);
-        unit_property(&p, "User", "s", d->user);
-        unit_property(&p, "BindsTo", "as", 1, own);
-        unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c));
-        /* If somebody starts etcd meanwhile, systemd ends this unit first: no database is replaced under etcd. */
-        if (!check) {
-                unit_property(&p, "Conflicts", "as", 1, DH_ETCD_UNIT);
-                unit_property(&p, "Before", "as", 1, DH_ETCD_UNIT);
-        }
-        unit_property_writable(&p, (char *const[]){ (char *) d->data.path, NULL });
-        unit_property_step_fields(&p, c->job, c->step, c->address, unit);
-        r = unit_properties_close(&p, &m);
-        if (r < 0)
-                return r;
-
-        r = unit_run(c->bus, m, unit, call_timeout(c) + UNIT_GRACE, NULL, reterr);
+        /* Even if somebody removes the block, a start of etcd waits for this unit. */
+        const TransientUnit u = {
+                .name = unit,
+                .description = "Defragmenting a copy of etcd's database",
+                .type = "oneshot",
+                .argv = argv,
+                .start_timeout = call_timeout(c),
+                .user = d->user,
+                .binds_to = own,
+                .before = check ? NULL : DH_ETCD_UNIT,
+                .writable = (char *const[]){ (char *) d->data.path, NULL },
+                .log = { .job = c->job, .step = c->step, .host = c->address },
+        };
+        r = transient_unit_run(c->bus, &u, call_timeout(c) + UNIT_GRACE, NULL, reterr);
         unit_release(c->bus, unit);
         if (r < 0)
                 return fail_prefix(reterr, -EREMOTEIO, "the database cannot be defragmented");
         return 0;
 }
 
-static int remove_copy(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int remove_copy(const Call *c, const char *step, const void *record, char **reterr) {
+        const DefragNote *note = record;
         _cleanup_free_ char *unit = format(DEFRAG_UNIT, c->job, step);
-        const char *path = json_get_string(note, "path") ?: "";
+        const char *path = note->path;
         _cleanup_close_ int fd = -EBADF;
         char at[PATH_MAX];
         int r;
@@ -115,12 +117,25 @@ static int remove_copy(const Call *c, const char *step, const json_t *note, char
 }
 
 int defrag_forget(const Call *c, char **reterr) {
-        return call_each_note(c, NOTE, remove_copy, reterr);
+        return call_each_note(c, &note_kind, remove_copy, reterr);
+}
+
+/* The database is whole at every instant, so a boot may start the member without waiting for the job's host. */
+static int stop_and_defragment(const Call *c, const Defrag *d, char **reterr) {
+        int r;
+
+        r = member_stop(c, BLOCK_UNTIL_BOOT, reterr);
+        if (r < 0)
+                return r;
+        CALL_FAILPOINT(c, "stopped");
+
+        r = run_defrag_unit(c, d, /* check= */ false, reterr);
+        CALL_FAILPOINT(c, "replaced");
+        return r;
 }
 
 int defragment_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(defrag_done) Defrag d = {};
-        _cleanup_json_ json_t *note = NULL;
         _cleanup_free_ char *why = NULL;
         int r, started;
 
@@ -128,24 +143,13 @@ int defragment_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        note = json_pack("{ss}", "path", d.data.path);
-        if (!note)
-                return -ENOMEM;
-
-        r = call_note(c, NOTE, note, reterr);
+        r = call_note(c, &note_kind, &(DefragNote){ .path = d.data.path }, reterr);
         if (r < 0)
                 return r;
         if (c->request.defragment.check)
                 return run_defrag_unit(c, &d, /* check= */ true, reterr);
 
-        r = manage_unit(c, "stop", call_timeout(c), reterr);
-        if (r < 0)
-                return r;
-        CALL_FAILPOINT(c, "stopped");
-
-        r = run_defrag_unit(c, &d, /* check= */ false, reterr);
-        CALL_FAILPOINT(c, "replaced");
-
-        started = manage_unit(c, "start", call_timeout(c), &why);
+        r = stop_and_defragment(c, &d, reterr);
+        started = member_start(c, &why);
         return fail_also(reterr, r, started, error_text(why, started));
 }

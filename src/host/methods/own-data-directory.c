@@ -81,17 +81,35 @@ static int give_parent(const char *parent, uid_t uid, gid_t gid, char **reterr) 
 
 /* ---- there ---- */
 
-#define NOTE "owners"
+typedef struct OwnersNote {
+        const char *path, *parent;
+        const json_t *parent_owner; /* [uid, gid] */
+        const json_t *owners;       /* the same for each path */
+} OwnersNote;
+DECLARE_RECORD_PART(OwnersNote, owners_note);
+
+/* clang-format off */
+DEFINE_RECORD(OwnersNote, owners_note,
+        FIELD(path, .required = true),
+        FIELD(parent, .required = true),
+        FIELD(parent_owner),
+        FIELD(owners));
+/* clang-format on */
+
+static const NoteKind note_kind = { "owners", owners_note_type };
 
 static int note_owners(const Call *c, const DataPlace *p, json_t *entries, char **reterr) {
-        _cleanup_json_ json_t *note = NULL;
+        _cleanup_json_ json_t *ids = NULL;
         struct stat st;
 
         if (stat(p->parent, &st) < 0)
                 return fail(reterr, -errno, "%s: %s", p->parent, strerror(errno));
-        note = json_pack("{ss ss so sO}", "path", p->path, "parent", p->parent, "parent_owner", ids_of(&st), "owners",
-                         entries);
-        return note ? call_note(c, NOTE, note, reterr) : -ENOMEM;
+
+        ids = ids_of(&st);
+        if (!ids)
+                return -ENOMEM;
+
+        return call_note(c, &note_kind, &(OwnersNote){ p->path, p->parent, ids, entries }, reterr);
 }
 
 int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
@@ -125,18 +143,18 @@ int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
 
 /* ---- and back ---- */
 
-static int restore(const Call *c, const char *step, const json_t *note, char **reterr) {
-        Owners o = { .call = c, .entries = json_object_get(note, "owners"), .back = true };
-        const json_t *ids = json_object_get(note, "parent_owner");
-        int r = data_owner_each(json_get_string(note, "path") ?: "", change_owner, &o, reterr);
+static int restore(const Call *c, const char *step, const void *record, char **reterr) {
+        const OwnersNote *note = record;
+        Owners o = { .call = c, .entries = (json_t *) note->owners, .back = true };
+        const json_t *ids = note->parent_owner;
+        int r = data_owner_each(note->path, change_owner, &o, reterr);
 
         if (r >= 0)
-                r = give_parent(json_get_string(note, "parent") ?: "",
-                                (uid_t) json_integer_value(json_array_get(ids, 0)),
+                r = give_parent(note->parent, (uid_t) json_integer_value(json_array_get(ids, 0)),
                                 (gid_t) json_integer_value(json_array_get(ids, 1)), reterr);
         return r < 0 ? r : 1;
 }
 
 int owners_restore(const Call *c, char **reterr) {
-        return call_each_note(c, NOTE, restore, reterr);
+        return call_each_note(c, &note_kind, restore, reterr);
 }

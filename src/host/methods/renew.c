@@ -6,42 +6,37 @@
 #include "basic/json-file.h"
 #include "host/certificates/key-pair.h"
 
-static int read_renewal(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_free_ char *path = renewal_path(c);
-
-        return path ? json_file_read(path, ret, reterr) : -ENOMEM;
-}
-
 static int prepare(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_json_ json_t *renewal = NULL;
+        _cleanup_(renewal_done) Renewal renewal = {};
         int r;
 
         r = stage_rehearse(c, renewal_prepare, reterr);
         if (r < 0)
                 return r;
 
-        r = read_renewal(c, &renewal, reterr);
+        r = renewal_find(c, &renewal, reterr);
         if (r < 0)
                 return r;
 
-        *ret = json_incref(json_object_get(renewal, "answer"));
-        return 0;
+        *ret = renew_answer_write(&renewal.answer);
+        return *ret ? 0 : -ENOMEM;
 }
 
 static int swap(const Call *c, const char *whose, char **reterr) {
-        _cleanup_json_ json_t *renewal = NULL;
+        _cleanup_(renewal_done) Renewal renewal = {};
+        bool of_member = streq(whose, "member");
         size_t n;
         int r;
 
-        r = read_renewal(c, &renewal, reterr);
+        r = renewal_find(c, &renewal, reterr);
         if (r < 0)
                 return r;
 
-        r = key_pairs_swap(c, json_object_get(renewal, whose), reterr);
+        n = of_member ? renewal.n_member : renewal.n_clients;
+        r = key_pairs_swap(c, of_member ? renewal.member : renewal.clients, n, reterr);
         if (r < 0)
                 return r;
 
-        n = json_array_size(json_object_get(renewal, whose));
         if (n > 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "Replaced %zu certificate%s of this host's %s", n,
                            n == 1 ? "" : "s", whose);

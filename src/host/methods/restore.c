@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* CheckRestore and Restore: this host's part of a restore, or of a rescue from a backup. protocol/host-requests.h has the
+/* Restore: this host's part of a restore, or of a rescue from a backup. protocol/host-requests.h has the
  * actions. */
 
 #include <inttypes.h>
@@ -16,26 +16,24 @@
 #include "disk/lock-file.h"
 #include "disk/restore-program.h"
 #include "host/restore.h"
-#include "manage-unit.h"
 #include "protocol/method-files.h"
-#include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 #include "disk/origin.h"
+#include "host/member.h"
 
-#define NOTE "swap" /* { "path": the data directory, "keep_used": b } */
-#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
+typedef struct SwapNote {
+        const char *path; /* the data directory */
+        bool keep_used;
+} SwapNote;
+DECLARE_RECORD_PART(SwapNote, swap_note);
 
-int check_restore_run(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_free_ char *program = NULL;
-        int r;
+/* clang-format off */
+DEFINE_RECORD(SwapNote, swap_note,
+        FIELD(path, .required = true),
+        FIELD(keep_used));
+/* clang-format on */
 
-        r = restore_program_find(NULL, &program, reterr);
-        if (r < 0)
-                return r;
-
-        *ret = json_pack("{ss sb}", "program", program, "bumps", (int) restore_program_bumps(program));
-        return *ret ? 0 : -ENOMEM;
-}
+static const NoteKind note_kind = { "swap", swap_note_type };
 
 /* ---- staging ---- */
 
@@ -71,7 +69,6 @@ static int stage_data(const Call *c, char **reterr) {
                             *tag = format("%s.%s", c->job, c->step);
         _cleanup_(backup_freep) Backup *b = NULL;
         _cleanup_strv_ char **command = NULL;
-        _cleanup_json_ json_t *note = NULL;
         DataPlace p;
         int r;
 
@@ -94,10 +91,9 @@ static int stage_data(const Call *c, char **reterr) {
         if (r < 0)
                 return r;
 
-        note = json_pack("{ss sb}", "path", p.path, "keep_used", c->request.restore.keep_used);
-        if (!note || setenv("ETCDCTL_API", "3", 1) < 0)
+        if (setenv("ETCDCTL_API", "3", 1) < 0)
                 return -ENOMEM;
-        r = call_note(c, NOTE, note, reterr);
+        r = call_note(c, &note_kind, &(SwapNote){ p.path, c->request.restore.keep_used }, reterr);
         if (r < 0)
                 return r;
 
@@ -110,12 +106,17 @@ static int stage_data(const Call *c, char **reterr) {
 
 /* ---- swapping ---- */
 
-static int swap_staged(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int block_member(const Call *c, char **reterr) {
+        return member_block(c, BLOCK_ACROSS_BOOTS, reterr);
+}
+
+static int swap_staged(const Call *c, const char *step, const void *record, char **reterr) {
+        const SwapNote *note = record;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
-        const char *path = json_get_string(note, "path");
+        const char *path = note->path;
         int r;
 
-        if (!tag || !path)
+        if (!tag)
                 return -ENOMEM;
         if (data_directory_runs(path))
                 return fail(reterr, -EBUSY, "an etcd other than %s is running on %s; stop it", DH_ETCD_UNIT, path);
@@ -131,30 +132,31 @@ static int swap_staged(const Call *c, const char *step, const json_t *note, char
 static int swap_data(const Call *c, char **reterr) {
         int r;
 
-        r = manage_unit(c, "stop", call_timeout(c), reterr);
+        r = member_stop(c, BLOCK_ACROSS_BOOTS, reterr);
         if (r < 0)
                 return r;
         CALL_FAILPOINT(c, "stopped");
 
-        r = call_each_note(c, NOTE, swap_staged, reterr);
+        r = call_each_note(c, &note_kind, swap_staged, reterr);
         if (r == 0)
                 return fail(reterr, -ENOENT, "job %s has staged no data on this host", c->job);
         return r;
 }
 
-static int undo_swap(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int undo_swap(const Call *c, const char *step, const void *record, char **reterr) {
+        const SwapNote *note = record;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
-        const char *path = json_get_string(note, "path");
+        const char *path = note->path;
         int r;
 
-        if (!tag || !path)
+        if (!tag)
                 return -ENOMEM;
         if (data_swap_has_begun(path, tag)) {
-                r = manage_unit(c, "stop", call_timeout(c), reterr);
+                r = member_stop(c, BLOCK_UNTIL_BOOT, reterr);
                 if (r < 0)
                         return r;
         }
-        return data_swap_undo(path, tag, json_is_true(json_object_get(note, "keep_used")), reterr);
+        return data_swap_undo(path, tag, note->keep_used, reterr);
 }
 
 int restore_undo(const Call *c, char **reterr) {
@@ -162,16 +164,17 @@ int restore_undo(const Call *c, char **reterr) {
 
         if (data_origin_find(&origin) && streq(origin.job, c->job))
                 return fail(reterr, -EPERM, "job %s is past its point of no return on this host", c->job);
-        return call_each_note(c, NOTE, undo_swap, reterr);
+        return call_each_note(c, &note_kind, undo_swap, reterr);
 }
 
 /* ---- after the point of no return ---- */
 
-static int finish_swap(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int finish_swap(const Call *c, const char *step, const void *record, char **reterr) {
+        const SwapNote *note = record;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
-        const char *path = json_get_string(note, "path");
+        const char *path = note->path;
 
-        if (!tag || !path)
+        if (!tag)
                 return -ENOMEM;
         return data_swap_finish(path, tag, reterr);
 }
@@ -182,34 +185,28 @@ static int finish_data(const Call *c, char **reterr) {
         r = data_origin_set(c->job, c->request.restore.kind, c->request.restore.left_out, reterr);
         if (r < 0)
                 return r;
-        return call_each_note(c, NOTE, finish_swap, reterr);
+        return call_each_note(c, &note_kind, finish_swap, reterr);
 }
 
 static int start_member(const Call *c, char **reterr) {
-        _cleanup_json_ json_t *plan = host_plan_read(c->job);
+        _cleanup_(portable_plan_done) PortablePlan kept = {};
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
-        if (!json_is_true(json_object_get(json_object_get(plan, "plan"), "decided")))
+        if (!host_plan_find(c->job, &kept) || !kept.plan.decided)
                 return fail(reterr, -EPERM, "the decision of job %s is not recorded on this host", c->job);
 
         r = finish_data(c, reterr);
         if (r < 0)
                 return r;
-        r = block_lift(c, reterr);
-        if (r < 0)
-                return r;
-        CALL_FAILPOINT(c, "unblocked");
 
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0)
                 return r;
         if (streq(unit.load_state, "not-found")) /* a fresh host gets its unit from the vendor's script */
-                return 0;
-        r = manage_unit(c, "start", call_timeout(c), reterr);
-        if (r < 0)
-                return r;
-        return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
+                return member_unblock(c, reterr);
+
+        return member_start(c, reterr);
 }
 
 int restore_run(const Call *c, json_t **ret, char **reterr) {
@@ -217,8 +214,8 @@ int restore_run(const Call *c, json_t **ret, char **reterr) {
                 const char *name;
                 int (*run)(const Call *c, char **reterr);
         } actions[] = {
-                { "stage", stage_data },   { "block", block_set },    { "swap", swap_data },
-                { "start", start_member }, { "unblock", block_lift }, { "finish", finish_data },
+                { "stage", stage_data },   { "block", block_member },     { "swap", swap_data },
+                { "start", start_member }, { "unblock", member_unblock }, { "finish", finish_data },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(actions); i++)

@@ -43,6 +43,27 @@ static int read_script_lines(const char *unit, uint64_t ended, char ***ret, size
         return r < 0 ? fail(reterr, r, "the journal cannot be read: %s", strerror(-r)) : 0;
 }
 
+static int make_answer(const Call *c, const char *unit, char *const *lines, size_t earlier, json_t **ret) {
+        _cleanup_strv_ char **all = NULL;
+
+        if (earlier > 0) {
+                _cleanup_free_ char *text =
+                        format("%s%zu earlier line%s only in the journal of %s; on that host, see: journalctl -u %s",
+                               earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
+                               earlier == 1 ? " is" : "s are", c->address, unit);
+
+                if (!text || strv_append(&all, text) < 0)
+                        return -ENOMEM;
+        }
+
+        STRV_FOREACH (line, lines)
+                if (strv_append(&all, *line) < 0)
+                        return -ENOMEM;
+
+        *ret = script_output_answer_write(&(ScriptOutputAnswer){ .lines = all });
+        return *ret ? 0 : -ENOMEM;
+}
+
 int script_output_run(const Call *c, json_t **ret, char **reterr) {
         const char *script = c->request.script_output.script ?: "";
         const char *method = streq(script, "generate")                ? "Generate"
@@ -51,7 +72,6 @@ int script_output_run(const Call *c, json_t **ret, char **reterr) {
                                                                       : NULL;
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, script);
         _cleanup_(method_files_done) MethodFiles files = {};
-        _cleanup_json_ json_t *list = json_array();
         _cleanup_strv_ char **lines = NULL;
         size_t earlier = 0;
         int r;
@@ -64,15 +84,6 @@ int script_output_run(const Call *c, json_t **ret, char **reterr) {
                 r = read_script_lines(unit, end_of_call(&files), &lines, &earlier, reterr);
         if (r < 0)
                 return r;
-        if (earlier > 0)
-                (void) json_array_append_new(
-                        list,
-                        json_sprintf(
-                                "%s%zu earlier line%s only in the journal of %s; on that host, see: journalctl -u %s",
-                                earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
-                                earlier == 1 ? " is" : "s are", c->address, unit));
-        STRV_FOREACH (line, lines)
-                (void) json_array_append_new(list, json_string(*line));
-        *ret = json_pack("{sO}", "lines", list);
-        return *ret ? 0 : -ENOMEM;
+
+        return make_answer(c, unit, lines, earlier, ret);
 }

@@ -213,6 +213,6 @@ int settings_run(const Call *c, json_t **ret, char **reterr) {
                 if (!encoded || json_object_set_new(files, id, json_string(encoded)) < 0)
                         return -ENOMEM;
         }
-        *ret = json_pack("{sO sO}", "values", values, "files", files);
+        *ret = settings_answer_write(&(SettingsAnswer){ .values = values, .files = files });
         return *ret ? 0 : -ENOMEM;
 }

@@ -14,45 +14,35 @@
 #include "host/scripts/elsewhere.h"
 #include "host/scripts/transfer-watch.h"
 #include "host/stage.h"
-#include "host/stop.h"
 #include "host/unit-files.h"
-#include "manage-unit.h"
 #include "own-data-directory.h"
-#include "protocol/job-kind.h"
 #include "protocol/method-files.h"
 #include "snapshot.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 #include "txn/snapshot.h"
+#include "host/member.h"
+#include "host/stop-calls.h"
+#include "kinds/kinds.h"
 
 #define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
-#define START_PATIENCE (10 * USEC_PER_SEC) /* without a quorum etcd is never ready: it is enough that it has begun */
 
 /* etcd must not run, nor be listed as failed, where it did not run before; nor run while its data is moved. */
 static int stop_etcd(const Call *c, bool was_active, bool data_was_moved, char **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
-        int r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        int r;
 
-        if (r < 0 || (was_active && !data_was_moved))
-                return r;
-        if (!unit_runs(&unit) && !unit_has_processes(&unit) && !streq(unit.active_state, "failed"))
+        if (was_active && !data_was_moved)
                 return 0;
-        return manage_unit(c, "stop", call_timeout(c), reterr);
-}
 
-/* A member that did not come up after a restart, or was stopped, is started. */
-static int start_etcd(const Call *c, char **reterr) {
-        _cleanup_(unit_state_done) UnitState unit = {};
-        _cleanup_free_ char *why = NULL;
-        int r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr), k;
-
-        if (r < 0 || unit_runs(&unit))
-                return r;
-        k = manage_unit(c, "start", START_PATIENCE, &why);
-        unit_state_done(&unit);
-        unit = (UnitState){};
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
-        return r < 0 || k >= 0 || unit_runs(&unit) ? r : fail(reterr, k, "%s", error_text(why, k));
+        if (r < 0)
+                return r;
+        if (unit_has_processes(&unit) || streq(unit.active_state, "failed"))
+                return member_stop(c, BLOCK_UNTIL_BOOT, reterr);
+        if (data_was_moved && streq(unit.load_state, "loaded"))
+                return member_block(c, BLOCK_UNTIL_BOOT, reterr);
+        return 0;
 }
 
 /* What each step has made, the newest first. The number of files changed. */
@@ -87,14 +77,13 @@ static int undo_files(const Call *c, char **reterr) {
 }
 
 /* Also where an earlier call was cut short after it had restored the files. */
-static bool needs_reload(const Call *c) {
-        _cleanup_free_ char *path = NULL;
-        int stale;
+static bool needs_reload(const Call *c, const char *digest_before) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        char digest[DIGEST_HEX_SIZE];
 
-        return sd_bus_path_encode(SYSTEMD_PATH "/unit", DH_ETCD_UNIT, &path) < 0 ||
-               sd_bus_get_property_trivial(c->bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Unit",
-                                           "NeedDaemonReload", NULL, 'b', &stale) < 0 ||
-               stale;
+        if (snapshot_digest_now(host_unit_files, digest, NULL) < 0 || !streq(digest, digest_before))
+                return true;
+        return unit_read_state(c->bus, DH_ETCD_UNIT, &unit, NULL) < 0 || unit.stale;
 }
 
 /* A boot at any moment finds etcd enabled only with the right data: a member's data is back before its files, and the
@@ -114,59 +103,73 @@ static int undo_files_and_data(const Call *c, const json_t *places, bool was_act
         return r < 0 ? r : changed || r > 0;
 }
 
-static int undo_all(const Call *c, const json_t *before, bool data_was_moved, char **reterr) {
-        char unit_files[DIGEST_HEX_SIZE] = "", now[DIGEST_HEX_SIZE] = "";
-        bool was_active = streq(json_get_string(before, "active"), "active");
-        int r = stop_etcd(c, was_active, data_was_moved, reterr), changed = 0;
+static int undo_all(const Call *c, const SnapshotNote *before, bool data_was_moved, char **reterr) {
+        bool was_active = streq(before->active, "active"), changed;
+        char unit_files[DIGEST_HEX_SIZE] = "";
+        int r;
 
-        CALL_FAILPOINT(c, "stopped");
-        if (r >= 0) {
-                (void) (snapshot_digest_now(host_unit_files, unit_files, NULL) < 0);
-                r = changed =
-                        undo_files_and_data(c, json_object_get(before, "places"), was_active, data_was_moved, reterr);
-        }
-        if (r >= 0)
-                r = owners_restore(c, reterr);
-        changed = changed || r > 0;
+        r = stop_etcd(c, was_active, data_was_moved, reterr);
         if (r < 0)
                 return r;
+        CALL_FAILPOINT(c, "stopped");
 
-        r = block_undo(c, reterr); /* only now that data and files are back */
+        (void) (snapshot_digest_now(host_unit_files, unit_files, NULL) < 0);
+        r = undo_files_and_data(c, before->places, was_active, data_was_moved, reterr);
+        if (r < 0)
+                return r;
+        changed = r > 0;
+
+        r = owners_restore(c, reterr);
+        if (r < 0)
+                return r;
         changed = changed || r > 0;
-        if (r >= 0 &&
-            (snapshot_digest_now(host_unit_files, now, NULL) < 0 || !streq(unit_files, now) || needs_reload(c))) {
+
+        if (needs_reload(c, unit_files)) {
                 r = unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
                 if (r < 0)
                         return fail_prefix(reterr, r,
                                            "the files are restored, but systemd did not reload its unit files");
         }
-        if (r >= 0 && was_active)
-                r = start_etcd(c, reterr);
-        return r < 0 ? r : changed;
+
+        r = member_undo(c, was_active, reterr);
+        if (r < 0)
+                return r;
+        return changed || r > 0;
 }
 
 /* The proof of it. Files are proved where they are restored: one that somebody else has changed stays as it is. */
-static int check_restored(const Call *c, const json_t *before, bool data_was_moved, char **reterr) {
-        bool ran = streq(json_get_string(before, "active"), "active");
+static int check_restored(const Call *c, const SnapshotNote *before, bool data_was_moved, char **reterr) {
+        bool ran = streq(before->active, "active");
         _cleanup_(unit_state_done) UnitState unit = {};
-        _cleanup_json_ json_t *list = json_array();
-        int r = list ? unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr) : -ENOMEM;
+        _cleanup_strv_ char **differences = NULL;
+        int r;
 
-        if (r >= 0 && unit_runs(&unit) != ran)
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (unit_runs(&unit) != ran)
                 return fail(reterr, -EUCLEAN, "this host is not fully restored: %s %s", DH_ETCD_UNIT,
                             ran ? "is not running" : "runs");
-        if (r >= 0 && data_was_moved)
-                r = places_compare(json_object_get(before, "places"), list);
-        if (r < 0 || json_array_size(list) == 0)
+        if (!data_was_moved)
+                return 0;
+
+        r = places_compare(before->places, &differences);
+        if (r < 0)
                 return r;
-        return fail(reterr, -EUCLEAN, "this host is not fully restored: %s",
-                    json_string_value(json_array_get(list, 0)));
+        if (differences)
+                return fail(reterr, -EUCLEAN, "this host is not fully restored: %s", differences[0]);
+        return 0;
 }
 
 static bool is_rehearsal(const Call *c) {
-        _cleanup_json_ json_t *plan = host_plan_read(c->job);
+        _cleanup_(portable_plan_done) PortablePlan kept = {};
+        const JobKind *kind;
 
-        return streq(json_get_string(json_object_get(plan, "job"), "kind"), "rehearse");
+        if (!host_plan_find(c->job, &kept))
+                return false;
+
+        kind = job_kind_from_string(kept.job.kind);
+        return kind && kind->rehearses;
 }
 
 /* A rehearsal touches etcd only on a host whose data directory it has prepared. Elsewhere an operator may start or stop
@@ -187,7 +190,7 @@ static int undo_files_only(const Call *c, char **reterr) {
 
 /* 1: something was changed. */
 static int undo_since(const Call *c, const char *first, char **reterr) {
-        _cleanup_json_ json_t *before = NULL;
+        _cleanup_(snapshot_note_done) SnapshotNote before = {};
         int moved, swapped, changed, r;
 
         moved = places_any_prepared(c, reterr);
@@ -203,10 +206,10 @@ static int undo_since(const Call *c, const char *first, char **reterr) {
         swapped = restore_undo(c, reterr);
         if (swapped < 0)
                 return swapped;
-        changed = undo_all(c, before, moved > 0, reterr);
+        changed = undo_all(c, &before, moved > 0, reterr);
         if (changed < 0)
                 return changed;
-        r = check_restored(c, before, moved > 0, reterr);
+        r = check_restored(c, &before, moved > 0, reterr);
         if (r < 0)
                 return r;
 
@@ -237,6 +240,6 @@ int undo_run(const Call *c, json_t **ret, char **reterr) {
                 return r;
         if (r > 0)
                 call_event(c, EVENT_HOST_RESTORED, LOG_NOTICE, "This host was restored to its state before the job");
-        *ret = json_pack("{sb}", "changed", r > 0);
+        *ret = changed_answer_write(&(ChangedAnswer){ .changed = r > 0 });
         return *ret ? 0 : -ENOMEM;
 }

@@ -16,7 +16,19 @@
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
-#define NOTE "elsewhere"
+typedef struct ElsewhereNote {
+        char *const *paths;
+        bool units; /* the script may install unit files */
+} ElsewhereNote;
+DECLARE_RECORD_PART(ElsewhereNote, elsewhere_note);
+
+/* clang-format off */
+DEFINE_RECORD(ElsewhereNote, elsewhere_note,
+        FIELD(paths),
+        FIELD(units));
+/* clang-format on */
+
+static const NoteKind note_kind = { "elsewhere", elsewhere_note_type };
 
 /* Returns the folder that an absolute path is in. Caller frees. */
 static char *folder_of(const char *path) {
@@ -161,18 +173,18 @@ int elsewhere_folders(char *const *paths, char ***folders) {
 }
 
 static char *snapshot_path(const Call *c, const char *step) {
-        return format("%s/" SNAPSHOTS_FOLDER "/%s." NOTE, c->dir, step);
+        return format("%s/" SNAPSHOTS_FOLDER "/%s.%s", c->dir, step, note_kind.name);
 }
 
 int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr) {
         _cleanup_free_ char *path = snapshot_path(c, c->step), *made = NULL;
-        _cleanup_json_ json_t *note = json_pack("{so sb}", "paths", json_from_strv(paths), "units", (int) units);
+        const ElsewhereNote note = { .paths = paths, .units = units };
         char digest[DIGEST_HEX_SIZE];
         int r;
 
         assert(paths);
 
-        if (!path || !note)
+        if (!path)
                 return -ENOMEM;
         made = format("%s" SNAPSHOT_MADE, path);
         if (!made)
@@ -182,7 +194,7 @@ int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr
         if (r < 0)
                 return r;
 
-        r = call_note(c, NOTE, note, reterr);
+        r = call_note(c, &note_kind, &note, reterr);
         if (r < 0)
                 return r;
 
@@ -190,21 +202,21 @@ int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr
 }
 
 /* What changes after this moment is somebody else's, and survives the undo. */
-static int record_result(const Call *c, const char *step, const json_t *note, char **reterr) {
+static int record_result(const Call *c, const char *step, const void *record, char **reterr) {
+        const ElsewhereNote *note = record;
         _cleanup_free_ char *path = snapshot_path(c, step);
-        const json_t *paths = json_object_get(note, "paths");
         _cleanup_strv_ char **roots = NULL;
         int r;
 
         if (!path)
                 return -ENOMEM;
 
-        for (size_t i = 0; i < json_array_size(paths); i++)
-                if (strv_append(&roots, json_string_value(json_array_get(paths, i)) ?: "") < 0)
+        STRV_FOREACH (root, note->paths)
+                if (strv_append(&roots, *root) < 0)
                         return -ENOMEM;
 
         /* Unit files that the snapshot lacks are new, and the undo removes them. */
-        r = json_is_true(json_object_get(note, "units")) ? add_unit_files(&roots) : 0;
+        r = note->units ? add_unit_files(&roots) : 0;
         if (r < 0)
                 return r;
 
@@ -212,9 +224,9 @@ static int record_result(const Call *c, const char *step, const json_t *note, ch
         if (r < 0)
                 return r;
 
-        return call_forget_note(c, step, NOTE, reterr);
+        return call_forget_note(c, step, &note_kind, reterr);
 }
 
 int elsewhere_end(const Call *c, char **reterr) {
-        return call_each_note(c, NOTE, record_result, reterr);
+        return call_each_note(c, &note_kind, record_result, reterr);
 }

@@ -17,8 +17,7 @@
 #include "protocol/method-files.h"
 #include "script-failure.h"
 #include "systemd/unit-failure.h"
-#include "systemd/unit-properties.h"
-#include "systemd/unit-run.h"
+#include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 #include "txn/snapshot.h"
 
@@ -53,15 +52,18 @@ int script_exec(const char *live_device, char *const *argv) {
 /* ---- the unit ---- */
 
 /* The copy of each root in the root's place; not of the unit's files, to which somebody's link could lead a script. */
-static void add_copies(UnitProperties *p, const char *copies, char *const *roots) {
+static int add_copies(char ***binds, const char *copies, char *const *roots) {
         STRV_FOREACH (root, roots) {
                 _cleanup_free_ char *copy = format("%s%s", copies, *root);
 
                 if (!copy)
-                        RET_GATHER(p->error, -ENOMEM);
-                else if (!strv_contains(host_unit_files, *root) && path_exists(copy) > 0)
-                        unit_property(p, "BindPaths", "a(ssbt)", 1, copy, *root, 0, (uint64_t) 0);
+                        return -ENOMEM;
+                if (strv_contains(host_unit_files, *root) || path_exists(copy) <= 0)
+                        continue;
+                if (strv_append(binds, copy) < 0 || strv_append(binds, *root) < 0)
+                        return -ENOMEM;
         }
+        return 0;
 }
 
 /* What a script sees beside the host's own files. */
@@ -80,39 +82,46 @@ static void surroundings_done(Surroundings *around) {
         strv_free(around->writable);
 }
 
-static int script_unit_message(const Call *c, const Script *s, const char *unit, const Surroundings *around,
-                               sd_bus_message **ret) {
+static int run_in_sandbox(const Call *c, const Script *s, const char *unit, const Surroundings *around,
+                          char **ret_result, char **reterr) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
                             *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device(),
                             *folders = data_folders_describe();
         const char *identifier = strrchr(s->argv[0], '/') + 1;
-        UnitProperties p;
+        _cleanup_strv_ char **binds = NULL;
         int r;
 
         if (!title || !user || !device || !folders)
                 return -ENOMEM;
-        r = unit_properties_open(c->bus, unit, title, &p);
+
+        /* The script may go on as another account, which could not enter dhetcd's own folders. */
+        if (strv_append(&binds, around->work) < 0 || strv_append(&binds, WORKING_DIRECTORY) < 0)
+                return -ENOMEM;
+
+        r = add_copies(&binds, around->copies, around->copied);
         if (r < 0)
                 return r;
-        unit_property(&p, "Type", "s", "oneshot");
-        unit_property_command(&p, (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
-                              s->argv);
-        unit_property(&p, "AddRef", "b", 1);
-        unit_property(&p, "TimeoutStartUSec", "t", call_timeout(c));
-        unit_property(&p, "SyslogIdentifier", "s", identifier);
-        /* The script may go on as another account, which could not enter dhetcd's own folders. */
-        unit_property(&p, "BindPaths", "a(ssbt)", 1, around->work, WORKING_DIRECTORY, 0, (uint64_t) 0);
-        unit_property(&p, "WorkingDirectory", "s", WORKING_DIRECTORY);
-        /* What a root shell of an operator has, and DH_ADMIN_USER as "source dh_users" sets it. */
-        unit_property(&p, "Environment", "as", 5, user, "HOME=/root", "USER=root", "LOGNAME=root", folders);
-        unit_property_writable(&p, around->writable);
-        add_copies(&p, around->copies, around->copied);
-        if (s->stage)
-                add_copies(&p, around->copies, s->stage->roots);
-        /* etcd's data is none of its business. */
-        unit_property(&p, "TemporaryFileSystem", "a(ss)", 1, DH_ETCD_DATA_ROOT, "mode=0755");
-        unit_property_step_fields(&p, c->job, c->step, c->address, unit);
-        return unit_properties_close(&p, ret);
+
+        r = add_copies(&binds, around->copies, s->stage ? s->stage->roots : NULL);
+        if (r < 0)
+                return r;
+
+        const TransientUnit u = {
+                .name = unit,
+                .description = title,
+                .type = "oneshot",
+                .argv = (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
+                .more_argv = s->argv,
+                .start_timeout = call_timeout(c),
+                .working_directory = WORKING_DIRECTORY,
+                /* The environment is that of an operator's root shell, after "source dh_users". */
+                .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", folders, NULL },
+                .writable = around->writable,
+                .binds = binds,
+                .emptied = DH_ETCD_DATA_ROOT,
+                .log = { .identifier = identifier, .job = c->job, .step = c->step, .host = c->address },
+        };
+        return transient_unit_run(c->bus, &u, call_timeout(c) + JOB_GRACE, ret_result, reterr);
 }
 
 /* ---- its surroundings ---- */
@@ -224,11 +233,6 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
 
 /* ---- all of it ---- */
 
-static void call_on_script_unit(const Call *c, const char *method, const char *unit) {
-        (void) sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method, NULL, NULL, "s",
-                                  unit);
-}
-
 static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
                      const char *why, char **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
@@ -258,15 +262,10 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
 
 static int run_unit(const Call *c, const Script *s, const Config *config, const char *unit, const Surroundings *around,
                     char **reterr) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         _cleanup_free_ char *result = NULL, *why = NULL;
         int r;
 
-        r = script_unit_message(c, s, unit, around, &m);
-        if (r < 0)
-                return fail(reterr, r, "script \"%s\" was not run: %s", s->name, strerror(-r));
-
-        r = unit_run(c->bus, m, unit, call_timeout(c) + JOB_GRACE, &result, &why);
+        r = run_in_sandbox(c, s, unit, around, &result, &why);
         if (!result)
                 return fail(reterr, r, "script \"%s\" was not run: %s", s->name, error_text(why, r));
 
@@ -301,7 +300,7 @@ int script_run(const Call *c, const Script *s, char **reterr) {
 
         /* What an earlier call has left of the unit would keep it from starting. */
         if (unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT, NULL) >= 0)
-                call_on_script_unit(c, "ResetFailedUnit", unit);
+                unit_reset_failed(c->bus, unit);
 
         r = prepare(c, s, config, &around, reterr);
         if (r < 0)

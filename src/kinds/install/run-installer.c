@@ -17,8 +17,7 @@
 #include "run-installer.h"
 #include "systemd/unit-failure.h"
 #include "systemd/unit-io.h"
-#include "systemd/unit-properties.h"
-#include "systemd/unit-run.h"
+#include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 
 #define LINE_MAX_BYTES 8192U
@@ -158,32 +157,32 @@ static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *use
 
 /* ---- the unit ---- */
 
-static int installer_unit_message(const Run *r, const Program *p, sd_bus_message **ret) {
+static int run_installer_unit(const Run *r, const Program *p, char **ret_result, char **reterr) {
         static const char launcher[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *title = format("Deephaven installer: %s (job %s)", p->name, r->w->job),
-                            *worker = format(DHETCD_JOB_UNIT, r->w->job), *field = format("DHETCD_JOB=%s", r->w->job),
+                            *worker = format(DHETCD_JOB_UNIT, r->w->job),
                             *output = format("DHETCD_OUTPUT=%s", r->fifo.path);
-        UnitProperties u;
-        int k;
 
-        if (!title || !worker || !field || !output)
+        if (!title || !worker || !output)
                 return -ENOMEM;
-        k = unit_properties_open(r->bus, r->unit, title, &u);
-        if (k < 0)
-                return k;
-        unit_property(&u, "Type", "s", "oneshot");
-        unit_property(&u, "AddRef", "b", 1);
-        unit_property(&u, "TimeoutStartUSec", "t", r->timeout);
-        unit_property(&u, "TimeoutStopUSec", "t", (uint64_t) STOP_USEC);
-        unit_property(&u, "BindsTo", "as", 1, worker); /* if that stops, PID 1 stops this one */
-        unit_property(&u, "StandardInput", "s", "null");
-        unit_property(&u, "Environment", "as", 2, "TERM=dumb", output);
-        unit_property(&u, "User", "s", p->user);
-        unit_property(&u, "WorkingDirectory", "s", p->dir);
-        unit_property_log_fields(&u, (const char *const[]){ field, NULL });
-        /* SELinux lets systemd itself execute nothing in a home directory, but the worker may. */
-        unit_property_command(&u, (const char *const[]){ launcher, "terminal", r->terminal_path, NULL }, p->argv);
-        return unit_properties_close(&u, ret);
+
+        const TransientUnit u = {
+                .name = r->unit,
+                .description = title,
+                .type = "oneshot",
+                /* SELinux lets systemd itself execute nothing in a home directory, but the worker may. */
+                .argv = (const char *const[]){ launcher, "terminal", r->terminal_path, NULL },
+                .more_argv = p->argv,
+                .start_timeout = r->timeout,
+                .stop_timeout = STOP_USEC,
+                .user = p->user,
+                .working_directory = p->dir,
+                .environment = (const char *const[]){ "TERM=dumb", output, NULL },
+                .binds_to = worker,
+                .writes_anywhere = true,
+                .log.job = r->w->job,
+        };
+        return transient_unit_run(r->bus, &u, r->timeout + STOP_TIMEOUT, ret_result, reterr);
 }
 
 /* The bus with a loop of its own, on which unit-run.h waits, and so do the pipe and the wish to cancel. */
@@ -198,7 +197,6 @@ static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr)
 }
 
 static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int k;
 
         k = unit_io_open_fifo(r->unit, p->uid, &r->fifo, reterr);
@@ -222,10 +220,7 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
                            "\"%s\" runs without a terminal, which sudo may require: %s", p->argv[0], strerror(-k));
         }
 
-        k = installer_unit_message(r, p, &m);
-        if (k < 0)
-                return k;
-        return unit_run(r->bus, m, r->unit, r->timeout + STOP_TIMEOUT, ret_result, reterr);
+        return run_installer_unit(r, p, ret_result, reterr);
 }
 
 static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, const char *why,

@@ -21,7 +21,7 @@ HELD_AT = "run.preflight.before-intent"
 
 # Nothing of an addition comes there; or only a question, which changes nothing: host.Describe and others stand for these.
 ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
-             "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.",
+             "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 
@@ -43,7 +43,6 @@ WAYS = {
     "host.Snapshot": EARLY,
     "host.Unlock": Way(ends=("succeeded",)),
     "host.Settings": Way(roles=("job",)),
-    "host.Standby": Way(shape="new"),
     "host.Generate": Way(roles=("job",)),
     "host.Unpack": Way(roles=("new",)),
     "host.Enable": Way(roles=("new",)),

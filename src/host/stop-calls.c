@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "stop.h"
+#include "stop-calls.h"
 
 #include "basic/error.h"
 #include "basic/names.h"
@@ -12,17 +12,16 @@
 
 static int list_units(const Call *c, char ***ret, char **reterr) {
         _cleanup_free_ char *scripts = format("dhetcd-exec-%s-*", c->job), *calls = format("dhetcd-host-%s-*", c->job),
-                            *surveys = format("dhetcd-survey-%s-*", c->job),
                             *own = format(METHOD_UNIT, c->job, c->step, c->method);
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *answer = NULL;
         const char *unit;
         int r;
 
-        if (!scripts || !calls || !surveys || !own)
+        if (!scripts || !calls || !own)
                 return -ENOMEM;
         r = sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitsByPatterns", &error,
-                               &answer, "asas", 0, 3, scripts, calls, surveys);
+                               &answer, "asas", 0, 2, scripts, calls);
         if (r >= 0)
                 r = sd_bus_message_enter_container(answer, 'a', "(ssssssouso)");
         while (r >= 0 && (r = sd_bus_message_read(answer, "(ssssssouso)", &unit, NULL, NULL, NULL, NULL, NULL, NULL,

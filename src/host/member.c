@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "member.h"
+
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "stop-calls.h"
+#include "systemd/journal.h"
+#include "systemd/unit-dependents.h"
+#include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
+#include "unit-files.h"
+
+#define UNIT_DIR "/etc/systemd/system"
+#define LINES_MAX 8U
+#define LINE_SIZE 240U /* in a message; the journal has all of it */
+#define LATE_LINES_NSEC 300000000
+#define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
+#define UNDO_PATIENCE (10 * USEC_PER_SEC) /* without a quorum etcd is never ready: it is enough that it has begun */
+#define DEPENDENTS_PATIENCE (3 * USEC_PER_SEC) /* for all of them; systemd goes on starting them afterwards */
+#define QUEUE_TIMEOUT (250 * USEC_PER_MSEC)
+
+/* ---- failures ---- */
+
+/* At a character's beginning. */
+static void cut(char *line) {
+        size_t n = LINE_SIZE;
+
+        if (strlen(line) <= n)
+                return;
+        while (n > 0 && ((unsigned char) line[n] & 0xc0) == 0x80)
+                n--;
+        line[n] = '\0';
+}
+
+static int fail_with_lines(const char *verb, uint64_t begun, int error, const char *why, char **reterr) {
+        _cleanup_strv_ char **lines = NULL;
+        _cleanup_free_ char *text = NULL;
+
+        (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
+        if (journal_read_unit(DH_ETCD_UNIT, begun, LINES_MAX, &lines) >= 0 && lines) {
+                STRV_FOREACH (line, lines)
+                        cut(*line);
+                text = strv_join(lines, " | ");
+        }
+        return fail(reterr, -EIO, "%s failed: %s. Last lines: %s | See: journalctl -u dh-etcd", verb,
+                    error_text(why, error), text ?: "none");
+}
+
+static int check_installed(const UnitState *unit, char **reterr) {
+        if (streq(unit->load_state, "not-found"))
+                return fail(reterr, -ENOENT, "%s is not installed on this host; run %s there", DH_ETCD_UNIT,
+                            DH_ENABLE_SYSTEMD);
+        return 0;
+}
+
+/* ---- the units that stop with the member ---- */
+
+static uint64_t time_left(uint64_t deadline) {
+        uint64_t now = now_boot();
+
+        return now + QUEUE_TIMEOUT < deadline ? deadline - now : QUEUE_TIMEOUT;
+}
+
+static int note_dependents(const Call *c, char **reterr) {
+        _cleanup_strv_ char **units = NULL;
+        int r;
+
+        r = unit_list_dependents(c->bus, DH_ETCD_UNIT, &units, reterr);
+        if (r < 0)
+                return r;
+
+        return stopped_units_add(units, reterr);
+}
+
+static void start_dependent(const Call *c, const char *unit, uint64_t deadline) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = unit_run_verb(c->bus, "StartUnit", unit, time_left(deadline), &why);
+        if (r >= 0)
+                call_event(c, EVENT_UNIT_CHANGED, LOG_INFO, "%s, which stops with %s, runs again", unit, DH_ETCD_UNIT);
+        else if (r == -ETIMEDOUT)
+                call_event(c, EVENT_WARNING, LOG_WARNING,
+                           "%s was stopped with %s, and is still starting; see: systemctl status %s", unit,
+                           DH_ETCD_UNIT, unit);
+        else
+                call_event(c, EVENT_WARNING, LOG_WARNING,
+                           "%s was stopped with %s, and cannot be started again (%s); see: systemctl status %s", unit,
+                           DH_ETCD_UNIT, error_text(why, r), unit);
+}
+
+static int start_dependents(const Call *c, char **reterr) {
+        _cleanup_(stopped_units_done) StoppedUnits stopped = {};
+        uint64_t deadline = now_boot() + DEPENDENTS_PATIENCE;
+        int r;
+
+        r = stopped_units_find(&stopped, reterr);
+        if (r <= 0)
+                return r;
+
+        /* The start of one unit may pull in another, so all start limits are cleared first. */
+        STRV_FOREACH (unit, stopped.units)
+                unit_reset_failed(c->bus, *unit);
+        STRV_FOREACH (unit, stopped.units)
+                start_dependent(c, *unit, deadline);
+        return stopped_units_forget(reterr);
+}
+
+/* ---- stopping ---- */
+
+static int reload_if_stale(const Call *c, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (!unit.stale)
+                return 0;
+
+        return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
+}
+
+int member_block(const Call *c, BlockScope scope, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r;
+
+        r = note_dependents(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = start_block_set(c->job, scope, reterr);
+        if (r < 0)
+                return r;
+
+        /* A block that is in force already needs no second reload, which would prolong an outage. */
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (strv_contains(unit.drop_ins, start_block_path(scope)))
+                return 0;
+
+        return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
+}
+
+int member_stop(const Call *c, BlockScope scope, char **reterr) {
+        uint64_t begun = now_real(), deadline = now_boot() + call_timeout(c);
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = stop_calls(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = member_block(c, scope, reterr);
+        if (r < 0)
+                return r;
+
+        /* Somebody's request to start the unit cancels the stop, even though that start will fail. */
+        do
+                r = unit_run_verb(c->bus, "StopUnit", DH_ETCD_UNIT, time_left(deadline), &why);
+        while (r == -ECANCELED && now_boot() < deadline);
+        if (r < 0 && r != -ENOENT)
+                return fail_with_lines("stop", begun, r, why, reterr);
+
+        unit_reset_failed(c->bus, DH_ETCD_UNIT);
+        call_event(c, EVENT_UNIT_CHANGED, LOG_INFO, "%s was stopped", DH_ETCD_UNIT);
+        return 0;
+}
+
+/* ---- starting ---- */
+
+typedef enum Start {
+        START_UNTIL_READY,
+        START_UNTIL_RUNNING,
+        START_AGAIN,
+} Start;
+
+static bool is_starting(const Call *c) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+
+        return unit_read_state(c->bus, DH_ETCD_UNIT, &unit, NULL) >= 0 && unit_runs(&unit);
+}
+
+static int start_etcd(const Call *c, Start how, char **reterr) {
+        uint64_t begun = now_real(), timeout = how == START_UNTIL_RUNNING ? UNDO_PATIENCE : call_timeout(c);
+        const char *verb = how == START_AGAIN ? "restart" : "start";
+        _cleanup_(unit_state_done) UnitState unit = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+
+        /* An active unit may have a stop queued behind a dependent that hangs. The start cancels that stop. */
+        if (how != START_AGAIN && streq(unit.active_state, "active") && unit.job == 0)
+                return 0;
+        if (how == START_UNTIL_RUNNING && streq(unit.active_state, "activating"))
+                return 0;
+
+        r = check_installed(&unit, reterr);
+        if (r < 0)
+                return r;
+
+        unit_reset_failed(c->bus, DH_ETCD_UNIT); /* blocked attempts may have used up the start limit */
+        r = unit_run_verb(c->bus, how == START_AGAIN ? "RestartUnit" : "StartUnit", DH_ETCD_UNIT, timeout, &why);
+        if (r < 0 && how == START_UNTIL_RUNNING && is_starting(c))
+                return 0;
+        if (r < 0)
+                return fail_with_lines(verb, begun, r, why, reterr);
+
+        call_event(c, EVENT_UNIT_CHANGED, LOG_INFO, "%s was %sed", DH_ETCD_UNIT, verb);
+        return 0;
+}
+
+/* The reload comes after the start, so that it is no part of an outage. Its failure leaves only a notice in "systemctl status", and must not be taken for a start that has failed. */
+static int release(const Call *c, Start how, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int lifted, r;
+
+        lifted = start_block_lift(c->job, BLOCK_ACROSS_BOOTS, reterr);
+        if (lifted < 0)
+                return lifted;
+        if (lifted > 0)
+                CALL_FAILPOINT(c, "unblocked");
+
+        r = start_etcd(c, how, reterr);
+        if (r < 0)
+                return r;
+
+        r = start_dependents(c, &why);
+        if (r < 0)
+                call_event(c, EVENT_WARNING, LOG_WARNING, "The units that stopped with %s may not be running: %s",
+                           DH_ETCD_UNIT, error_text(why, r));
+
+        if (lifted > 0)
+                (void) reload_if_stale(c, NULL);
+        return 0;
+}
+
+int member_start(const Call *c, char **reterr) {
+        return release(c, START_UNTIL_READY, reterr);
+}
+
+/* No data changes during a restart, so it needs no block. systemd restarts the dependents only if etcd comes up. */
+int member_restart(const Call *c, char **reterr) {
+        int r;
+
+        r = note_dependents(c, reterr);
+        if (r < 0)
+                return r;
+
+        return release(c, START_AGAIN, reterr);
+}
+
+int member_unblock(const Call *c, char **reterr) {
+        int r;
+
+        r = start_block_adopt(c->job, reterr);
+        if (r < 0)
+                return r;
+
+        r = start_block_lift(c->job, BLOCK_ACROSS_BOOTS, reterr);
+        if (r <= 0)
+                return r;
+
+        return reload_if_stale(c, reterr);
+}
+
+int member_undo(const Call *c, bool was_active, char **reterr) {
+        int r;
+
+        if (was_active) {
+                r = release(c, START_UNTIL_RUNNING, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = start_block_undo(c->job, reterr);
+        if (r <= 0)
+                return r;
+
+        r = reload_if_stale(c, reterr);
+        if (r < 0)
+                return r;
+        return 1;
+}
+
+/* ---- at boot ---- */
+
+/* systemd does not sync the links that it makes and removes; with the last one its folder goes. */
+static int sync_links(char **reterr) {
+        int r = fsync_path(UNIT_DIR "/multi-user.target.wants");
+
+        if (r >= 0 || r == -ENOENT)
+                r = fsync_path(UNIT_DIR);
+        return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", UNIT_DIR, strerror(-r)) : 0;
+}
+
+int member_enable(const Call *c, bool enable, char **reterr) {
+        const char *verb = enable ? "enable" : "disable";
+        _cleanup_(unit_state_done) UnitState unit = {};
+        _cleanup_free_ char *why = NULL;
+        uint64_t begun = now_real();
+        int r;
+
+        if (enable) {
+                r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+                if (r < 0)
+                        return r;
+
+                r = check_installed(&unit, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = unit_files_begin(c, reterr);
+        if (r < 0)
+                return r;
+
+        r = unit_run_enable(c->bus, enable, DH_ETCD_UNIT, call_timeout(c), &why);
+        if (r < 0 && (enable || r != -ENOENT))
+                return fail_with_lines(verb, begun, r, why, reterr);
+
+        r = sync_links(reterr);
+        if (r < 0)
+                return r;
+
+        r = unit_files_end(c, reterr);
+        if (r < 0)
+                return r;
+
+        call_event(c, EVENT_UNIT_CHANGED, LOG_INFO, "%s was %sd", DH_ETCD_UNIT, verb);
+        return 0;
+}

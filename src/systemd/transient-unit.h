@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The one way to run a transient unit. It runs in dhetcd.slice, and is unloaded once it has ended.
+ *
+ * What is the same for all units whose names begin alike, above all their sandbox, is in a drop-in of units/, such as
+ * dhetcd-job-.service.d: it can be read, measured and overridden like any other. */
+
+#include <stdbool.h>
+
+#include "unit-run.h"
+
+/* The struct owns nothing. Lists end with NULL. A member that is NULL or 0 leaves systemd's default. */
+typedef struct TransientUnit {
+        const char *name, *description, *documentation;
+        const char *type;
+
+        const char *const *argv;
+        const char *const *more_argv; /* follows `argv` */
+        const char *const *stop_argv; /* ExecStopPost= */
+        int success_status;           /* besides 0; needs a stop_timeout */
+        uint64_t start_timeout, stop_timeout, runtime_max;
+
+        const char *user, *working_directory, *runtime_directory;
+        const char *const *environment;
+        const char *input, *output; /* files, as unit-io.h makes them; standard error goes to the journal */
+
+        const char *binds_to, *before;
+        const char *const *after;
+        bool detached; /* otherwise systemd keeps the ended unit until unit_release(), or until the bus is closed */
+
+        bool writes_anywhere; /* otherwise the host is read-only, except for `writable` */
+        char *const *writable;
+        char *const *hidden;                         /* these paths need not exist */
+        char *const *binds, *const *read_only_binds; /* source and destination, in turns */
+        const char *emptied;                         /* a folder that is covered by a tmpfs */
+        bool private_network;
+
+        struct {
+                const char *identifier;
+                const char *job, *step, *host; /* journal fields for every line of the unit */
+        } log;
+} TransientUnit;
+
+/* Waits only until systemd has accepted the unit. Returns -EEXIST if its name is taken. */
+int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **reterr) _must_check_;
+
+/* Waits for the unit's start job as unit_run() does, which for a "oneshot" is its whole life. */
+int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result,
+                       char **reterr) _must_check_;
+
+/* Returns the call of StartTransientUnit, for an event loop that sends it asynchronously. */
+int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message **ret) _must_check_;
