@@ -65,7 +65,7 @@ static inline bool restart_stops_writes(size_t voters, size_t alive) {
         return alive <= voters / 2 + 1;
 }
 
-/* Restarts those of the members for which `wanted` says so, one at a time, the leader last and, where there are other
+/* Restarts the members that `wanted` selects (NULL: all), one at a time, the leader last and, where there are other
  * voters, only after it has handed over; each has rejoined the cluster before the next is restarted. `step` names the
  * calls. */
 int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h),

@@ -208,14 +208,16 @@ int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, cons
                 return r;
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
-                if (h == leader || !wanted(w, h))
+                if (h == leader || (wanted && !wanted(w, h)))
                         continue;
                 r = restart_follower(w, step, h, stop_and_start, reterr);
                 if (r < 0)
                         return r;
         }
 
-        return wanted(w, leader) ? restart_follower(w, step, leader, stop_and_start, reterr) : 0;
+        if (wanted && !wanted(w, leader))
+                return 0;
+        return restart_follower(w, step, leader, stop_and_start, reterr);
 }
 
 int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), char **reterr) {

@@ -181,6 +181,9 @@ int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
         if (txn_state_of(records) != TXN_SUCCEEDED && txn_state_of(records) != TXN_FAILED)
                 return job_recover(w, &(Recovery){ .limits = how->limits, .retry = true }, ret, reterr);
 
+        if (txn_is_back(w->transaction))
+                return refuse_revert(w, how, /* has_locked= */ false, "it is rolled back already", ret, reterr);
+
         r = recall(w, /* needs_etcd= */ true, NULL, &why);
         if (r < 0)
                 return refuse_revert(w, how, /* has_locked= */ false, error_text(why, r), ret, reterr);

@@ -223,7 +223,7 @@ int examine_run(Work *w, char **reterr) {
                         return r;
         }
 
-        if (x.view.cluster.source == LIST_OF_QUORUM)
+        if (x.view.cluster.source == LIST_OF_QUORUM && !has_flag(w, EXAMINE_THIS_HOST))
                 w->roster.examined = TAKE_PTR(x.view.cluster.list);
         return 0;
 }

@@ -26,3 +26,8 @@
                         __VA_ARGS__ })
 
 #define STEP_VERIFY(...) (&(const Step){ .asks = CHANGES_ALL, .apply = verify_apply, __VA_ARGS__ })
+
+/* For Step.happened, where the job can go back at any time: without the commit record in its log, it does. */
+static inline int happened_only_if_logged(void *world, char **reterr) {
+        return 0;
+}

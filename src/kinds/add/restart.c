@@ -18,12 +18,8 @@ static int restart_check(void *world, char **reterr) {
         return is_requested(w) ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
 }
 
-static bool wanted(Work *w, const Host *h) {
-        return true;
-}
-
 static int restart_apply(void *world, char **reterr) {
-        return cluster_rolling_restart(world, step_restart.name, wanted, reterr);
+        return cluster_rolling_restart(world, step_restart.name, /* wanted= */ NULL, reterr);
 }
 
 static void restart_foresee(void *world, StepForecast *f) {

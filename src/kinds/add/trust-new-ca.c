@@ -158,12 +158,8 @@ static int trust_new_ca_check(void *world, char **reterr) {
         return skip_step(reterr, "the members already trust the CA");
 }
 
-static bool restart_all(Work *w, const Host *h) {
-        return true;
-}
-
 static int restart_members(Work *w, char **reterr) {
-        return cluster_rolling_restart(w, step_trust_new_ca.name, restart_all, reterr);
+        return cluster_rolling_restart(w, step_trust_new_ca.name, /* wanted= */ NULL, reterr);
 }
 
 static int trust_on_host(Work *w, Host *h, char **reterr) {

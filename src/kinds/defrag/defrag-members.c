@@ -89,11 +89,6 @@ static int defrag_apply(void *world, char **reterr) {
                             count_chosen(w), work_members(w), (double) w->db_size / MIB, (double) largest / MIB);
 }
 
-/* The commit record in the job's log is the only proof, so without it the job goes back. */
-static int never_happened(void *world, char **reterr) {
-        return 0;
-}
-
 static void defrag_foresee(void *world, StepForecast *f) {
         const Work *w = world;
         unsigned copying = 1 + (unsigned) (w->db_size / BYTES_PER_SEC);
@@ -114,5 +109,5 @@ const Step step_defrag = {
         .foresee = defrag_foresee,
         .point_of_no_return = true,
         .apply = defrag_apply,
-        .happened = never_happened,
+        .happened = happened_only_if_logged,
 };

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What a plan will do: its restarts, its outage, and the units that stop with etcd. */
+
+#include "engine/forecast.h"
+#include "engine/member-stop.h"
+#include "work-fixture.h"
+
+#define NEW "10.9.0.9"
+#define REPLACE_FIRST "{\"old\":\"10.9.0.1\"}"
+
+static Work *make_job(const char *kind, const char *node, const char *options, unsigned members) {
+        Work *w = work_fixture(kind, NODES(node), options, "/nonexistent");
+        Host *h;
+
+        for (unsigned i = 1; i <= members; i++) {
+                _cleanup_free_ char *address = format("10.9.0.%u", i);
+
+                assert_return_code(work_add_host(w, address, "etcd", i, NULL, NULL, /* member_id= */ i, &h), 0);
+        }
+        if (w->request->kind->adds)
+                assert_return_code(work_add_host(w, node, "etcd", members + 1, NULL, NULL, 0, &h), 0);
+        return w;
+}
+
+static const ForecastStep *find_step(const Forecast *forecast, const char *name) {
+        FOREACH_ITEM (step, forecast, steps)
+                if (streq(step->step, name))
+                        return step;
+        fail_msg("no step %s", name);
+        return NULL;
+}
+
+static void test_restarts_and_outage(void **state) {
+        static const struct {
+                const char *kind, *options;
+                unsigned members;
+                bool first_is_dead;
+                const char *step;
+                bool skipped;
+                unsigned restarts;
+                bool outage;
+        } table[] = {
+                { "add", "{}", 1, false, "trust-new-ca", false, 1, true },
+                { "add", "{}", 2, false, "add-early", true, 0, false },
+                { "add", "{}", 3, false, "trust-new-ca", false, 3, false },
+                { "add", "{}", 1, false, "restart", true, 0, false },
+                { "add", "{\"restart\":\"always\"}", 1, false, "restart", false, 2, true },
+                { "add", "{\"restart\":\"always\"}", 2, false, "restart", false, 3, false },
+                { "replace", REPLACE_FIRST, 3, false, "remove-dead", true, 0, false },
+                { "replace", REPLACE_FIRST, 3, true, "trust-new-ca", false, 2, true },
+                { "replace", REPLACE_FIRST, 4, true, "remove-dead-early", false, 0, false },
+                { "replace", REPLACE_FIRST, 4, true, "trust-new-ca", false, 3, false },
+                { "replace", REPLACE_FIRST, 5, true, "remove-dead-early", true, 0, false },
+                { "defrag", "{}", 2, false, "defrag", false, 2, true },
+                { "defrag", "{}", 3, false, "defrag", false, 3, false },
+                { "defrag", "{}", 3, false, "compact", true, 0, false },
+                { "defrag", "{\"compact\":true}", 3, false, "compact", false, 0, false },
+                { "renew", "{}", 3, false, "renew-restart", true, 0, false },
+                { "renew", "{\"first-phase\":true}", 3, false, "renew-members", true, 0, false },
+                { "renew", "{\"continue\":true}", 3, false, "renew-trust", false, 0, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(work_freep) Work *w = make_job(table[i].kind, NEW, table[i].options, table[i].members);
+                _cleanup_(forecast_done) Forecast forecast = {};
+                const ForecastStep *step;
+
+                if (table[i].first_is_dead)
+                        w->roster.hosts[0].role = ROLE_LEFT;
+                assert_return_code(forecast_job(w, &w->steps, &forecast), 0);
+                step = find_step(&forecast, table[i].step);
+                if (step->skipped != table[i].skipped || strv_length(step->restarts) != table[i].restarts ||
+                    (step->outage_seconds > 0) != table[i].outage)
+                        fail_msg("wrong forecast in row %zu", i);
+        }
+}
+
+static void test_only_an_addition_is_undone_after_its_decision(void **state) {
+        _cleanup_(work_freep) Work *add = make_job("add", NEW, "{}", 3);
+        _cleanup_(work_freep) Work *replace = make_job("replace", NEW, REPLACE_FIRST, 3);
+        _cleanup_(forecast_done) Forecast of_add = {}, of_replace = {};
+
+        assert_return_code(forecast_job(add, &add->steps, &of_add), 0);
+        assert_return_code(forecast_job(replace, &replace->steps, &of_replace), 0);
+        assert_non_null(find_step(&of_add, "finish")->rollback);
+        assert_null(find_step(&of_replace, "finish")->rollback);
+        assert_int_equal(of_add.members_after, 4);
+        assert_int_equal(of_replace.members_after, 3);
+}
+
+static void test_a_needless_job_still_runs_the_installer(void **state) {
+        _cleanup_(work_freep) Work *w = work_fixture("grow", NODES(NEW), "{}", "/nonexistent");
+        _cleanup_(forecast_done) Forecast forecast = {};
+
+        w->needless = "the nodes are members";
+        assert_return_code(forecast_job(w, &w->steps, &forecast), 0);
+        FOREACH_ITEM (step, &forecast, steps)
+                assert_int_equal(step->skipped, !strstr(step->step, "install"));
+}
+
+/* Both of two members have a dependent unit. Returns the only note on them. */
+static const char *only_note(Work *w) {
+        static char *const units[] = { (char *) "site-app.service", NULL };
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                h->facts.unit.dependents = units;
+        member_announce_dependents(w);
+        assert_int_equal(json_array_size(w->reporter.warnings), 1);
+        return json_string_value(json_array_get(w->reporter.warnings, 0));
+}
+
+static void test_dependents_are_named_where_etcd_stops(void **state) {
+        _cleanup_(work_freep) Work *defrag = make_job("defrag", NEW, "{}", 2);
+        _cleanup_(work_freep) Work *remove = make_job("remove", "10.9.0.2", "{}", 2);
+
+        defrag->roster.hosts[0].spared = true;
+        assert_string_equal(only_note(defrag), "10.9.0.2: These units are stopped whenever dh-etcd.service is, and "
+                                               "started again after it: site-app.service");
+        assert_non_null(strstr(only_note(remove), "stay stopped once the member is removed: site-app.service"));
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_restarts_and_outage),
+                cmocka_unit_test(test_only_an_addition_is_undone_after_its_decision),
+                cmocka_unit_test(test_a_needless_job_still_runs_the_installer),
+                cmocka_unit_test(test_dependents_are_named_where_etcd_stops),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}
