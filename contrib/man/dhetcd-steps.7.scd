@@ -33,6 +33,15 @@ list, newest first and while they are alive. Then all hosts restore their first 
 data directory, and whether *dh-etcd* is running and enabled. A file that somebody else has changed during the job keeps
 that change, and the journal names it.
 
+*dhetcd rollback* undoes a finished addition in the same way. It runs the checks before, on the files as the undo would leave
+them, and again before it unlocks the hosts. If a check newly fails then, the job ends as failed, and names it.
+
+## Units that depend on etcd
+
+systemd stops a unit with *Requires=*, *BindsTo=* or *PartOf=dh-etcd.service* whenever it stops etcd. The plan and the first step of
+a job name such units on each host whose member may be stopped, and the job starts them again after etcd. They stay stopped
+where the member is removed. While a job has a member stopped, nobody else can start it; see *dhetcdd*(8).
+
 # THE STEPS
 
 *preflight*: nothing on the page
@@ -55,8 +64,7 @@ that change, and the journal names it.
 *generate*: "config_generator.sh --self-signed --servers …", "replace the newly generated passwords in the archive with the previously existing ones"
 	On the job's host, once for all nodes of the job, with the cluster ID that _/etc/etcd/dh/latest_ names. Members keep their node
 	numbers; new nodes get free ones. The package gets the present passwords, and its clients and members trust the present members; see
-	TRUST. The script works on copies, so it is started while the backup is saved, unless *WritePaths=* is set. If that run fails
-	before the backup ends, it is repeated. The job is rolled back here if a certificate is not valid for the clients' _authority_.
+	TRUST. The job is rolled back here if a certificate is not valid for the clients' _authority_.
 	Undo: nothing was changed.
 
 *add-early*: nothing on the page
@@ -67,8 +75,8 @@ that change, and the journal names it.
 *trust-new-ca*: nothing on the page
 	Needed only if a member would not accept the new node as a peer, or would refuse the certificates of its clients. Each
 	member then trusts the new CA, or self-signed certificate, in addition to the present ones, and is restarted for that. The
-	members restart one at a time; the leader comes last, after it has transferred its leadership. During the restarts, the new nodes
-	do the work of *unpack*. If the package does not show a node's certificate, it is unpacked before them. Undo: the
+	members restart one at a time; the leader comes last, after it has transferred its leadership. If the package does not
+	show a node's certificate, it is unpacked on that node before the restarts. Undo: the
 	members get their old files back, without a restart.
 
 	After a restart, etcd waits up to two election timeouts for a leader, and serves no clients during that time. The only
