@@ -6,6 +6,8 @@ import json
 
 from support import REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, fingerprint, members, states
 
+from dhlab.provision import cluster_cnf
+
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 INSTALLER = "--installer-dir=/opt/deephaven/installer"
 EXIT_CODES = {"succeeded": SUCCEEDED, "rolled-back": ROLLED_BACK, "refused": REFUSED, "failed": 1}
@@ -25,8 +27,8 @@ KINDS = {
     "add": Kind("add {new}", "promote.before-intent"),
     "backup": Kind("backup", "save.applied", "refused", prove="has_saved"),
     "defrag": Kind("defrag --yes --force", "defrag.applied", prove="has_restarted_all"),
-    "grow": Kind(f"grow {INSTALLER} {{new}}", "promote.before-intent"),
-    "install": Kind(f"install {INSTALLER}", "install.applied", "failed"),
+    "grow": Kind(f"grow {INSTALLER} {{new}}", "promote.before-intent", prepare="write_cnf"),
+    "install": Kind(f"install {INSTALLER}", "install.applied", "failed", prepare="write_cnf"),
     "rehearse": Kind("rehearse {new}", "gate.applied", prepare="expect_same_members", prove="is_as_before"),
     "remove": Kind("remove --yes {old}", "remove-member.before-intent"),
     "renew": Kind("renew --yes", "renew-gate.before-intent", prove="has_new_certificates"),
@@ -125,6 +127,10 @@ class KindCase(LabCase):
 
     def expect_backup(self):
         self.value_after = "in the backup"
+
+    def write_cnf(self):
+        nodes = [self.lab.host(voter) for voter in self.voters()]
+        self.lab.write("dh1", "/opt/deephaven/installer/cluster.cnf", cluster_cnf(nodes))
 
     def spoil_config(self):
         self.lab.exec("dh2", ["sed", "-i", r"s/^\(initial-cluster-state:\).*/\1 existing/", CONFIG])
