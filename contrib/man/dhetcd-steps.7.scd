@@ -101,6 +101,10 @@ where the member is removed. While a job has a member stopped, nobody else can s
 	disabled, the old files are restored, and etcd's data is moved aside, never deleted. _/var/lib/etcd/dh_ is kept for that
 	data, even if the job created it.
 
+	A learner that gets the leader's snapshot often waits 7 seconds before it serves. To end that wait, it is restarted once,
+	when its journal shows that the snapshot is applied; the script notices nothing. There is no restart if the snapshot took
+	more than 3.5 seconds, or if a running unit would stop together with *dh-etcd*.
+
 *sync*: "Once the new node's RAFT INDEX is within one step"
 	Waits until the learner has caught up with the leader, and confirms that with a request that goes through the leader's log.
 	Undo: nothing was changed.

@@ -49,6 +49,7 @@ host_sources = files(
   'methods/unpack.c',
   'scripts/data-folders.c',
   'scripts/elsewhere.c',
+  'scripts/learner-restart.c',
   'scripts/script-failure.c',
   'scripts/script.c',
   'scripts/transfer-watch.c',

@@ -10,6 +10,7 @@
 #include "basic/string-util.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "host/scripts/learner-restart.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
 #include "host/unit-files.h"
@@ -71,13 +72,28 @@ static int check_readable(const Call *c, char **reterr) {
         return fail(reterr, -EACCES, "%s; %s exited after its start", unreadable, DH_ETCD_UNIT);
 }
 
+static int run_with_restart(const Call *c, const Script *script, TransferWatch *watch, char **reterr) {
+        _cleanup_(learner_restart_done) LearnerRestart restart = {};
+        int r;
+
+        r = learner_restart_begin(c, watch->data.path, &restart);
+        if (r < 0)
+                return r;
+
+        r = script_run(c, script, reterr);
+        learner_restart_done(&restart);
+        if (r < 0 && restart.late && !watch->stalled)
+                return script_run(c, script, reterr);
+        return r;
+}
+
 static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = script_run(c, &script, &why);
+        r = run_with_restart(c, &script, watch, &why);
         if (r >= 0)
                 return check_readable(c, reterr);
         if (!transfer_goes_on(watch))
