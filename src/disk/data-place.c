@@ -13,6 +13,19 @@
 #include "basic/untrusted-path.h"
 #include "data-directory.h"
 
+/* clang-format off */
+DEFINE_RECORD(PlaceOwner, place_owner,
+        FIELD(uid),
+        FIELD(gid),
+        FIELD(mode, .absent = 0700));
+
+DEFINE_RECORD(PlaceNote, place_note,
+        FIELD(path, .required = true),
+        FIELD(state, .absent = DATA_DIRECTORY_IN_USE),
+        FIELD_RECORD(owner, place_owner, .empty = EMPTY_NULL),
+        FIELD(parent));
+/* clang-format on */
+
 /* ---- where it is ---- */
 
 /* /A/B or deeper, without "." and "..": moving something higher up would be moving the system. */
@@ -52,13 +65,21 @@ bool data_place_is_vendors(const char *parent) {
 
 /* ---- whose it is ---- */
 
-json_t *data_place_owner(const char *path) {
+/* Returns `buffer`, or NULL if the place is absent. */
+static const PlaceOwner *read_owner(const char *path, PlaceOwner *buffer) {
         struct stat st;
 
         if (stat(path, &st) < 0)
-                return json_null();
-        return json_pack("{sI sI sI}", "uid", (json_int_t) st.st_uid, "gid", (json_int_t) st.st_gid, "mode",
-                         (json_int_t) (st.st_mode & 07777));
+                return NULL;
+
+        *buffer = (PlaceOwner){ .uid = st.st_uid, .gid = st.st_gid, .mode = st.st_mode & 07777 };
+        return buffer;
+}
+
+static bool same_owner(const PlaceOwner *a, const PlaceOwner *b) {
+        if (!a || !b)
+                return a == b;
+        return a->uid == b->uid && a->gid == b->gid && a->mode == b->mode;
 }
 
 /* By descriptor, so that what is checked is what is changed. */
@@ -77,22 +98,28 @@ int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, ch
         return fsync(fd) < 0 ? fail(reterr, -errno, "%s cannot be synced: %s", path, strerror(errno)) : 0;
 }
 
-static int restore_owner(const char *path, const json_t *owner, char **reterr) {
-        return data_place_set_owner(path, (uid_t) json_get_integer(owner, "uid", 0),
-                                    (gid_t) json_get_integer(owner, "gid", 0),
-                                    (mode_t) json_get_integer(owner, "mode", 0700), reterr);
+static int restore_owner(const char *path, const PlaceOwner *owner, char **reterr) {
+        if (!owner)
+                return data_place_set_owner(path, 0, 0, 0700, reterr);
+        return data_place_set_owner(path, owner->uid, owner->gid, owner->mode, reterr);
 }
 
 /* ---- as it was ---- */
 
-json_t *data_place_inspect(const char *path, bool parent) {
+const PlaceNote *data_place_inspect(const char *path, bool parent, Pool **pool) {
+        PlaceOwner *owner = pool_calloc(pool, 1, sizeof(PlaceOwner));
+        PlaceNote *note = pool_calloc(pool, 1, sizeof(PlaceNote));
+        const char *copy = pool_strdup(pool, path);
         DataDirectoryState state;
         DataPlace p;
 
+        if (!owner || !note || !copy)
+                return NULL;
         if (data_place_find(path, &p, NULL) < 0 || data_directory_state(p.path, &state, NULL) < 0)
                 return NULL;
-        return json_pack("{ss si so sb}", "path", path, "state", (int) state, "owner", data_place_owner(p.path),
-                         "parent", (int) parent);
+
+        *note = (PlaceNote){ .path = copy, .state = (int) state, .owner = read_owner(p.path, owner), .parent = parent };
+        return note;
 }
 
 typedef enum Action {
@@ -102,10 +129,9 @@ typedef enum Action {
         OWN,
 } Action;
 
-static Action what_to_do(const json_t *was, const DataPlace *p) {
-        json_int_t before = json_get_integer(was, "state", DATA_DIRECTORY_IN_USE);
-        _cleanup_json_ json_t *owner = data_place_owner(p->path);
-        DataDirectoryState now;
+static Action what_to_do(const PlaceNote *was, const DataPlace *p) {
+        DataDirectoryState before = (DataDirectoryState) was->state, now;
+        PlaceOwner owner;
 
         if (data_directory_state(p->path, &now, NULL) < 0)
                 return NOTHING;
@@ -113,7 +139,7 @@ static Action what_to_do(const json_t *was, const DataPlace *p) {
                 return now == DATA_DIRECTORY_EMPTY ? REMOVE : NOTHING;
         if (now == DATA_DIRECTORY_ABSENT)
                 return before == DATA_DIRECTORY_EMPTY ? MAKE : NOTHING;
-        return json_equal(owner, json_object_get(was, "owner")) ? NOTHING : OWN;
+        return same_owner(read_owner(p->path, &owner), was->owner) ? NOTHING : OWN;
 }
 
 static int remove_empty(const DataPlace *p, char **reterr) {
@@ -122,12 +148,12 @@ static int remove_empty(const DataPlace *p, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", p->path, strerror(-r)) : 1;
 }
 
-int data_place_restore(const json_t *was, char **reterr) {
+int data_place_restore(const PlaceNote *was, char **reterr) {
         Action action;
         DataPlace p;
         int r;
 
-        r = data_place_find(json_get_string(was, "path") ?: "", &p, reterr);
+        r = data_place_find(was->path, &p, reterr);
         if (r < 0)
                 return r;
         action = what_to_do(was, &p);
@@ -138,7 +164,7 @@ int data_place_restore(const json_t *was, char **reterr) {
         r = untrusted_path_make(p.path, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", p.path, strerror(-r));
-        r = restore_owner(p.path, json_object_get(was, "owner"), reterr);
+        r = restore_owner(p.path, was->owner, reterr);
         return r < 0 ? r : 1;
 }
 
@@ -160,32 +186,31 @@ static bool holds_only_what_was_moved_aside(const char *path) {
 }
 
 /* If it contains data directories, the state of each is reported separately. */
-static DataDirectoryState state_in(const json_t *place) {
-        DataDirectoryState state = (DataDirectoryState) json_get_integer(place, "state", DATA_DIRECTORY_ABSENT);
+static DataDirectoryState state_in(const PlaceNote *place) {
+        DataDirectoryState state = (DataDirectoryState) place->state;
 
-        return json_is_true(json_object_get(place, "parent")) && state == DATA_DIRECTORY_EMPTY ? DATA_DIRECTORY_IN_USE
-                                                                                               : state;
+        return place->parent && state == DATA_DIRECTORY_EMPTY ? DATA_DIRECTORY_IN_USE : state;
 }
 
-static char *describe_owner(const json_t *place) {
-        const json_t *owner = json_object_get(place, "owner");
+static char *describe_owner(const PlaceNote *place) {
+        PlaceOwner owner = place->owner ? *place->owner : (PlaceOwner){};
 
-        return format("%u:%u with mode %04o", (unsigned) json_get_integer(owner, "uid", 0),
-                      (unsigned) json_get_integer(owner, "gid", 0), (unsigned) json_get_integer(owner, "mode", 0));
+        return format("%u:%u with mode %04o", owner.uid, owner.gid, owner.mode);
 }
 
-static char *owner_difference(const json_t *was, const json_t *is) {
+static char *owner_difference(const PlaceNote *was, const PlaceNote *is) {
         _cleanup_free_ char *before = describe_owner(was), *now = describe_owner(is);
 
-        if (json_equal(json_object_get(was, "owner"), json_object_get(is, "owner")))
+        if (same_owner(was->owner, is->owner))
                 return NULL;
-        return format("%s belonged to %s and now belongs to %s", json_get_string(was, "path"), before ?: "", now ?: "");
+        return format("%s belonged to %s and now belongs to %s", was->path, before ?: "", now ?: "");
 }
 
-char *data_place_difference(const json_t *was) {
-        bool parent = json_is_true(json_object_get(was, "parent"));
-        const char *path = json_get_string(was, "path") ?: "";
-        _cleanup_json_ json_t *is = data_place_inspect(path, parent);
+char *data_place_difference(const PlaceNote *was) {
+        bool parent = was->parent;
+        const char *path = was->path;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PlaceNote *is = data_place_inspect(path, parent, &pool);
 
         if (!is)
                 return format("%s can no longer be examined", path);

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "basic/json-util.h"
+#include "basic/record.h"
 
 #define DATA_PATH_LENGTH_MAX 1024U
 
@@ -21,18 +21,28 @@ int data_place_find(const char *path, DataPlace *ret, char **reterr) _must_check
  * link leads from there to the top of a disk, like /data. */
 bool data_place_is_vendors(const char *parent);
 
-/* {"uid", "gid", "mode"}, or null where it is not there. */
-json_t *data_place_owner(const char *path);
 int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, char **reterr) _must_check_;
 
-/* The place as it is: {"path", "state" (a DataDirectoryState), "owner", "parent"}; NULL where it is none. `parent`: it
- * holds data directories and is none itself. */
-json_t *data_place_inspect(const char *path, bool parent);
+typedef struct PlaceOwner {
+        unsigned uid, gid, mode;
+} PlaceOwner;
+DECLARE_RECORD_PART(PlaceOwner, place_owner);
+
+typedef struct PlaceNote {
+        const char *path;
+        int state;               /* a DataDirectoryState */
+        const PlaceOwner *owner; /* NULL if the place is absent */
+        bool parent;             /* it holds data directories, and is none itself */
+} PlaceNote;
+DECLARE_RECORD_PART(PlaceNote, place_note);
+
+/* Returns the present state of a place, allocated in the pool; NULL if the place cannot be examined. */
+const PlaceNote *data_place_inspect(const char *path, bool parent, Pool **pool);
 
 /* Restores the place: one that was not there is removed while it is empty, an empty one is made again, owner and mode
  * are set. What is in it is never touched. 1 when anything was changed. */
-int data_place_restore(const json_t *was, char **reterr) _must_check_;
+int data_place_restore(const PlaceNote *was, char **reterr) _must_check_;
 
 /* What is different now, as a sentence; NULL where nothing is. A parent may have come to be there while all that is in
  * it was moved aside by us. Caller frees. */
-char *data_place_difference(const json_t *was);
+char *data_place_difference(const PlaceNote *was);

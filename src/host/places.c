@@ -15,15 +15,23 @@
 
 /* ---- the note ---- */
 
-static int add_place(json_t *places, const char *path, bool parent) {
-        json_t *place, *other;
-        size_t i;
+#define PLACES_MAX 3U
 
-        json_array_foreach (places, i, other)
-                if (streq(json_get_string(other, "path"), path))
-                        return 0;
-        place = data_place_inspect(path, parent);
-        return place && json_array_append_new(places, place) < 0 ? -ENOMEM : 0;
+/* clang-format off */
+DEFINE_RECORD(Places, places,
+        FIELD_LIST(items, place_note, .key = "places"));
+/* clang-format on */
+
+static void add_place(Places *places, const char *path, bool parent, Pool **pool) {
+        const PlaceNote *place;
+
+        FOREACH_ITEM (other, places, items)
+                if (streq(other->path, path))
+                        return;
+
+        place = data_place_inspect(path, parent, pool);
+        if (place)
+                places->items[places->n_items++] = *place;
 }
 
 /* Caller frees; NULL where no plan is kept here. */
@@ -35,16 +43,19 @@ static char *planned_data_directory(const char *job) {
 }
 
 /* What config.yaml names counts only where root has set a place aside: the file belongs to the user etcd. */
-json_t *places_inspect(const char *job, const char *data_dir) {
+int places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret) {
         _cleanup_free_ char *planned = planned_data_directory(job), *real = NULL;
-        _cleanup_json_ json_t *places = json_array();
 
-        if (data_dir && data_path_find_configured(data_dir, &real, NULL) < 0)
-                data_dir = NULL;
-        if (!places || add_place(places, DH_ETCD_DATA_PARENT, true) < 0 ||
-            (data_dir && add_place(places, data_dir, false) < 0) || (planned && add_place(places, planned, false) < 0))
-                return NULL;
-        return TAKE_PTR(places);
+        *ret = (Places){ .items = pool_calloc(pool, PLACES_MAX, sizeof(PlaceNote)) };
+        if (!ret->items)
+                return -ENOMEM;
+
+        add_place(ret, DH_ETCD_DATA_PARENT, /* parent= */ true, pool);
+        if (data_dir && data_path_find_configured(data_dir, &real, NULL) >= 0)
+                add_place(ret, data_dir, /* parent= */ false, pool);
+        if (planned)
+                add_place(ret, planned, /* parent= */ false, pool);
+        return 0;
 }
 
 /* ---- a data directory that a step has prepared ---- */
@@ -102,12 +113,12 @@ static int restore_data(const Call *c, const char *step, const void *record, cha
 
 /* ---- back ---- */
 
-int places_restore(const Call *c, const json_t *places, char **reterr) {
+int places_restore(const Call *c, const Places *places, char **reterr) {
         int changed = call_each_note(c, &note_kind, restore_data, reterr), r = changed;
 
         /* What lies in another comes first. */
-        for (size_t i = json_array_size(places); i > 0 && r >= 0; i--) {
-                r = data_place_restore(json_array_get(places, i - 1), reterr);
+        for (size_t i = places->n_items; i > 0 && r >= 0; i--) {
+                r = data_place_restore(places->items + i - 1, reterr);
                 changed = changed || r > 0;
         }
         return r < 0 ? r : changed;
@@ -115,11 +126,8 @@ int places_restore(const Call *c, const json_t *places, char **reterr) {
 
 /* ---- what is different ---- */
 
-int places_compare(const json_t *places, char ***list) {
-        json_t *place;
-        size_t i;
-
-        json_array_foreach (places, i, place) {
+int places_compare(const Places *places, char ***list) {
+        FOREACH_ITEM (place, places, items) {
                 _cleanup_free_ char *difference = data_place_difference(place);
 
                 if (difference && strv_append(list, difference) < 0)

@@ -5,10 +5,17 @@
  * the one that it will name on a new node. */
 
 #include "disk/data-directory.h"
+#include "disk/data-place.h"
 #include "method.h"
 
-/* Returns the current state of the places; `data_dir` is config.yaml's, or NULL. NULL on OOM. */
-json_t *places_inspect(const char *job, const char *data_dir);
+typedef struct Places {
+        PlaceNote *items;
+        size_t n_items;
+} Places;
+DECLARE_RECORD_PART(Places, places);
+
+/* Returns the current state of the places; `data_dir` is config.yaml's, or NULL. */
+int places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret) _must_check_;
 
 /* To be called before the data directory at `path`, without links, is made empty in this step. */
 int places_keep_data(const Call *c, const char *path, DataDirectoryState was, char **reterr) _must_check_;
@@ -18,7 +25,7 @@ int places_any_prepared(const Call *c, char **reterr) _must_check_;
 
 /* Restores the places: presence, owner, mode, and what was in a data directory that the job has prepared. etcd
  * must not run then. 1 when anything was changed. */
-int places_restore(const Call *c, const json_t *places, char **reterr) _must_check_;
+int places_restore(const Call *c, const Places *places, char **reterr) _must_check_;
 
 /* Appends a sentence for each that is different now. */
-int places_compare(const json_t *places, char ***list) _must_check_;
+int places_compare(const Places *places, char ***list) _must_check_;

@@ -70,19 +70,20 @@ static int add_snapshots(char ***list, const Call *c, char **reterr) {
 static int add_places(char ***list, const Call *c) {
         _cleanup_(snapshot_note_done) SnapshotNote before = {};
         _cleanup_free_ char *first = NULL;
-        json_t *place;
-        size_t i;
-        int r = 0;
 
         if (first_snapshot(c, &first, NULL) < 0 || read_snapshot_note(first, &before, NULL) < 0)
                 return 0;
-        json_array_foreach (before.places, i, place) {
+        FOREACH_ITEM (place, &before.places, items) {
                 DataPlace p;
+                int r;
 
-                if (r >= 0 && data_place_find(json_get_string(place, "path") ?: "", &p, NULL) >= 0)
-                        r = add_writable(list, p.parent, strlen(p.parent));
+                if (data_place_find(place->path, &p, NULL) < 0)
+                        continue;
+                r = add_writable(list, p.parent, strlen(p.parent));
+                if (r < 0)
+                        return r;
         }
-        return r;
+        return 0;
 }
 
 /* An undo needs nothing but the job's snapshots: whatever somebody has made of the host since cannot keep it from its

@@ -48,23 +48,25 @@ static void fill(const char *path, const char *name) {
         assert_int_equal(write_file_durable(file, "x", 1, 0600, (uid_t) -1, (gid_t) -1), 0);
 }
 
-static void expect_difference(const json_t *was, const char *expected) {
+static void expect_difference(const PlaceNote *was, const char *expected) {
         _cleanup_free_ char *actual = data_place_difference(was), *text = NULL;
 
-        text = expected ? format("%s %s", json_get_string(was, "path"), expected) : NULL;
+        text = expected ? format("%s %s", was->path, expected) : NULL;
         if (text && actual && strncmp(actual, text, strlen(text)) == 0)
                 return;
         if (text || actual)
                 fail_msg("'%s' instead of '%s'", actual ?: "", text ?: "");
 }
 
-static void expect_restored(const json_t *was) {
+static void expect_restored(const PlaceNote *was) {
         assert_int_equal(data_place_restore(was, NULL), 0);
         expect_difference(was, NULL);
 }
 
 static void test_absent(void **state) {
-        _cleanup_json_ json_t *was_parent = data_place_inspect(parent, true), *was = data_place_inspect(data, false);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PlaceNote *was_parent = data_place_inspect(parent, true, &pool),
+                        *was = data_place_inspect(data, false, &pool);
 
         expect_restored(was_parent);
         expect_restored(was);
@@ -81,7 +83,9 @@ static void test_absent(void **state) {
 
 /* What etcd wrote is never removed, and what was moved aside may stay. */
 static void test_absent_and_now_in_use(void **state) {
-        _cleanup_json_ json_t *was_parent = data_place_inspect(parent, true), *was = data_place_inspect(data, false);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PlaceNote *was_parent = data_place_inspect(parent, true, &pool),
+                        *was = data_place_inspect(data, false, &pool);
         _cleanup_free_ char *aside = format("%s.dhetcd-ab12cd34-1.start-failed", data);
 
         make(parent);
@@ -99,11 +103,12 @@ static void test_absent_and_now_in_use(void **state) {
 }
 
 static void test_empty(void **state) {
-        _cleanup_json_ json_t *was = NULL, *again = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PlaceNote *was = NULL, *again = NULL;
 
         make(parent);
         make(data);
-        was = data_place_inspect(data, false);
+        was = data_place_inspect(data, false, &pool);
         spoil(data);
         expect_difference(was, "belonged to");
         assert_int_equal(data_place_restore(was, NULL), 1);
@@ -113,19 +118,21 @@ static void test_empty(void **state) {
         expect_difference(was, "was empty and is now absent");
         assert_int_equal(data_place_restore(was, NULL), 1);
         expect_restored(was);
-        again = data_place_inspect(data, false);
-        assert_true(json_equal(was, again));
+        again = data_place_inspect(data, false, &pool);
+        assert_int_equal(was->state, again->state);
+        assert_memory_equal(was->owner, again->owner, sizeof(PlaceOwner));
 }
 
 static void test_in_use(void **state) {
-        _cleanup_json_ json_t *was = NULL, *was_parent = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PlaceNote *was = NULL, *was_parent = NULL;
         _cleanup_free_ char *other = format("%s/other", parent);
 
         make(parent);
         make(data);
         fill(data, "file");
-        was = data_place_inspect(data, false);
-        was_parent = data_place_inspect(parent, true);
+        was = data_place_inspect(data, false, &pool);
+        was_parent = data_place_inspect(parent, true, &pool);
         spoil(data);
         spoil(parent);
         assert_int_equal(data_place_restore(was, NULL), 1);
@@ -145,7 +152,8 @@ static void test_in_use(void **state) {
 }
 
 static void test_symlink(void **state) {
-        _cleanup_json_ json_t *was = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const PlaceNote *was = NULL;
         _cleanup_free_ char *link = format("%s/link", parent), *why = NULL;
         DataPlace p;
 
@@ -154,7 +162,7 @@ static void test_symlink(void **state) {
         assert_int_equal(symlink(data, link), 0);
         if (geteuid() != 0)
                 skip();
-        was = data_place_inspect(link, false);
+        was = data_place_inspect(link, false, &pool);
         spoil(data);
         assert_int_equal(data_place_restore(was, NULL), 1);
         expect_restored(was);
@@ -162,7 +170,7 @@ static void test_symlink(void **state) {
         assert_int_equal(lchown(link, 1234, 4321), 0);
         assert_int_equal(data_place_find(link, &p, &why), -EPERM);
         assert_non_null(strstr(why, "is not owned by root"));
-        assert_null(data_place_inspect(link, false));
+        assert_null(data_place_inspect(link, false, &pool));
         spoil(data);
         assert_true(data_place_restore(was, NULL) < 0);
         expect_difference(was, "can no longer be examined");

@@ -7,14 +7,13 @@
 #include "backup-file.h"
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/json-file.h"
 #include "basic/names.h"
+#include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 
 #define PROVED "backup-proved"
 #define DAMAGED "backup-damaged"
 #define INDEX "backups" /* below the state directory: JOB is a link to the job's folder on the other file system */
-#define ORIGIN_PATH DHETCD_STATE_DIR "/origin.json"
 
 static bool job_has_file(const char *jobs_dir, const char *job, const char *name, struct stat *ret) {
         _cleanup_free_ char *path = format("%s/%s/%s", jobs_dir, job, name);
@@ -110,32 +109,4 @@ int backup_store_make_folder(const char *state_dir, const char *directory, const
 
         *ret = TAKE_PTR(folder);
         return 0;
-}
-
-/* ---- the origin ---- */
-
-json_t *origin_read(void) {
-        json_t *origin = NULL;
-
-        return json_file_read(ORIGIN_PATH, &origin, NULL) >= 0 ? origin : NULL;
-}
-
-int origin_write(const char *job, const char *kind, const json_t *left_out, char **reterr) {
-        _cleanup_json_ json_t *before = origin_read(), *origin = NULL;
-        _cleanup_json_ json_t *all = json_is_array(left_out) ? json_deep_copy(left_out) : json_array();
-        json_t *address;
-        size_t i;
-
-        if (streq(json_get_string(before, "job"), job))
-                return 0;
-
-        /* Who was left out earlier may still return. */
-        json_array_foreach (json_object_get(before, "left_out"), i, address)
-                if (json_is_string(address) && !json_has_string(all, json_string_value(address)) &&
-                    json_array_append(all, address) < 0)
-                        return -ENOMEM;
-
-        origin =
-                json_pack("{ss ss* sI sO}", "job", job, "kind", kind, "usec", (json_int_t) now_real(), "left_out", all);
-        return json_file_write(ORIGIN_PATH, origin, reterr);
 }

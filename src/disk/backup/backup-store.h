@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The backups that jobs keep: JOBS-DIR/JOB/etcd.snapshot, which with [backup] Directory= is a link to DIRECTORY/JOB.
- * Also where this host's data came from. */
+/* The backups that jobs keep: JOBS-DIR/JOB/etcd.snapshot, which with [backup] Directory= is a link to DIRECTORY/JOB. */
 
 #include <stdint.h>
 
-#include "basic/json-util.h"
+#include "basic/cleanup.h"
 #include "protocol/job-kind.h"
 
 typedef struct StoredBackup {
@@ -24,9 +23,3 @@ int backup_store_mark(const char *jobs_dir, const char *job, bool good) _must_ch
  * no longer has. Others stay: they may be all that is left of an earlier installation. */
 int backup_store_make_folder(const char *state_dir, const char *directory, const char *job, char **ret,
                              char **reterr) _must_check_;
-
-/* The newest rescue or restore of this host's member: { "job", "kind", "usec", "left_out": [ADDRESS] }; NULL if there
- * was none. Of two clusters, the one with the later origin is the current one. */
-json_t *origin_read(void);
-/* Adds the time. The first call for a job counts. */
-int origin_write(const char *job, const char *kind, const json_t *left_out, char **reterr) _must_check_;

@@ -55,7 +55,7 @@ int compare_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = places_compare(note.places, &differences);
+        r = places_compare(&note.places, &differences);
         if (r < 0)
                 return r;
 

@@ -10,6 +10,7 @@
 #include "basic/string-util.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "host/member.h"
 #include "host/scripts/learner-restart.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
@@ -113,6 +114,11 @@ int enable_run(const Call *c, json_t **ret, char **reterr) {
 
         if (!unit)
                 return -ENOMEM;
+
+        /* A job that was abandoned may have left its block. */
+        r = member_unblock(c, reterr);
+        if (r < 0)
+                return r;
 
         r = unit_files_begin(c, reterr);
         if (r < 0)

@@ -23,7 +23,7 @@
 DEFINE_RECORD(SnapshotNote, snapshot_note,
         FIELD(active, .required = true),
         FIELD(enabled, .required = true),
-        FIELD(places));
+        FIELD_RECORD(places, places, .flat = true));
 /* clang-format on */
 
 /* What counts is whether it runs: a failed unit runs as little as a stopped one. */
@@ -53,14 +53,15 @@ static int read_stable_unit(const Call *c, UnitState *ret, char **reterr) {
 
 static char *make_note(const Call *c, const UnitState *unit) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        _cleanup_json_ json_t *places = NULL, *note = NULL;
+        _cleanup_json_ json_t *note = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
         const char *path = NULL;
+        Places places;
 
         if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) >= 0)
                 path = config->data_dir;
 
-        places = places_inspect(c->job, path);
-        if (!places)
+        if (places_inspect(c->job, path, &pool, &places) < 0)
                 return NULL;
 
         note = snapshot_note_write(&(SnapshotNote){

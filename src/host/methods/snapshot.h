@@ -2,6 +2,7 @@
 #pragma once
 
 #include "host/method.h"
+#include "host/places.h"
 #include "systemd/unit-state.h"
 
 /* Path of the first snapshot that the job took here: what its undo brings back. -ENOENT where there is none, and so
@@ -11,9 +12,9 @@ int first_snapshot(const Call *c, char **ret, char **reterr) _must_check_;
 /* What is stored with a snapshot beside the files. */
 typedef struct SnapshotNote {
         Pool *pool;
-        const char *active;   /* the snapshot_run_state() of dh-etcd.service */
-        const char *enabled;  /* the state of its unit file */
-        const json_t *places; /* see places.h */
+        const char *active;  /* the snapshot_run_state() of dh-etcd.service */
+        const char *enabled; /* the state of its unit file */
+        Places places;
 } SnapshotNote;
 DECLARE_RECORD(SnapshotNote, snapshot_note);
 

@@ -88,7 +88,7 @@ static bool needs_reload(const Call *c, const char *digest_before) {
 
 /* A boot at any moment finds etcd enabled only with the right data: a member's data is back before its files, and the
  * files of a node that was none before its data. */
-static int undo_files_and_data(const Call *c, const json_t *places, bool was_active, bool data_was_moved,
+static int undo_files_and_data(const Call *c, const Places *places, bool was_active, bool data_was_moved,
                                char **reterr) {
         int r = 0, changed = 0;
 
@@ -114,7 +114,7 @@ static int undo_all(const Call *c, const SnapshotNote *before, bool data_was_mov
         CALL_FAILPOINT(c, "stopped");
 
         (void) (snapshot_digest_now(host_unit_files, unit_files, NULL) < 0);
-        r = undo_files_and_data(c, before->places, was_active, data_was_moved, reterr);
+        r = undo_files_and_data(c, &before->places, was_active, data_was_moved, reterr);
         if (r < 0)
                 return r;
         changed = r > 0;
@@ -153,7 +153,7 @@ static int check_restored(const Call *c, const SnapshotNote *before, bool data_w
         if (!data_was_moved)
                 return 0;
 
-        r = places_compare(before->places, &differences);
+        r = places_compare(&before->places, &differences);
         if (r < 0)
                 return r;
         if (differences)

@@ -54,7 +54,8 @@ static bool has_applied_snapshot(const UnitState *unit) {
         return applied;
 }
 
-/* systemd merges the restart into the running start job, so the script's "systemctl start" goes on waiting. */
+/* systemd merges the restart into the running start job, so the script's "systemctl start" goes on waiting.
+ * member_restart() does not fit here: it waits, and the event loop is already waiting for the script. */
 static int request_restart(LearnerRestart *l, uint32_t start_job) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_free_ char *start_path = format(SYSTEMD_PATH "/job/%u", (unsigned) start_job);
