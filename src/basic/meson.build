@@ -10,6 +10,7 @@ basic_sources = files(
   'node-name.c',
   'pool.c',
   'process.c',
+  'record-array.c',
   'record.c',
   'replaceable.c',
   'string-util.c',

@@ -9,6 +9,7 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/json-util.h"
+#include "protocol/job-view.h"
 
 /* The exit codes; they are promised in dhetcd(1). */
 enum {
@@ -97,10 +98,16 @@ int client_check_host(void);      /* what -H names; an exit code */
 int client_begin(const char *method, sd_bus **ret_bus, sd_bus_message **ret_call);
 int client_new_call(sd_bus *bus, const char *method, sd_bus_message **ret);
 int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret);
-int client_list_jobs(sd_bus *bus, json_t **ret); /* an array, as "dhetcd list --json=" has it */
-int client_get_job(sd_bus *bus, const char *job, json_t **ret);
-/* Returns GetChanges for a job from client_get_job(); NULL if this user is not authorized. */
-json_t *client_get_changes(sd_bus *bus, const json_t *job);
+/* Calls a method as client_ask() does, and reads the answer into a record that has a pool. *ret_json (may be NULL)
+ * belongs to the record. --json prints it, so that the members of a newer dhetcdd are not lost. */
+int client_ask_record(sd_bus *bus, const char *method, const char *argument, const RecordType *type, void *ret,
+                      json_t **ret_json);
+int client_ask_array(sd_bus *bus, const char *method, const RecordType *type, void *ret, json_t **ret_json);
+int client_read_record(const json_t *json, const RecordType *type, void *ret); /* reports a ProbeFailure too */
+int client_list_jobs(sd_bus *bus, JobList *ret, json_t **ret_json);
+int client_get_job(sd_bus *bus, const char *job, JobView *ret, json_t **ret_json);
+/* Returns GetChanges, { ADDRESS: FileChanges }; NULL if this user is not authorized. */
+json_t *client_get_changes(sd_bus *bus, const JobView *job);
 /* Send a call whose answer is a string, or a JSON object in a string. Caller frees. */
 int client_call_string(sd_bus *bus, sd_bus_message *call, char **ret);
 int client_call_json(sd_bus *bus, sd_bus_message *call, json_t **ret);

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/error.h"
 #include "basic/names.h"
+#include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "cli.h"
+#include "protocol/probe.h"
 
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */
 
@@ -216,24 +219,85 @@ int client_ask(sd_bus *bus, const char *method, const char *argument, json_t **r
         return k == EXIT_DONE ? client_call_json(bus, call, ret) : k;
 }
 
-int client_get_job(sd_bus *bus, const char *job, json_t **ret) {
-        return client_ask(bus, "GetJob", job, ret);
+static int report_failure(const char *prefix, const char *text) {
+        fprintf(stderr, "dhetcd: %s", prefix);
+        print_clean(stderr, text);
+        fputc('\n', stderr);
+        return EXIT_FAILED;
 }
 
-json_t *client_get_changes(sd_bus *bus, const json_t *job) {
+static int report_invalid_answer(int error, const char *why) {
+        return report_failure("The daemon's answer is invalid: ", error_text(why, error));
+}
+
+int client_read_record(const json_t *json, const RecordType *type, void *ret) {
+        _cleanup_(probe_failure_done) ProbeFailure failure = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        if (probe_failure_read(json, &failure, NULL) >= 0)
+                return report_failure("", failure.error);
+
+        r = record_read_owned(type, json, ret, &why);
+        if (r < 0)
+                return report_invalid_answer(r, why);
+        return EXIT_DONE;
+}
+
+int client_ask_record(sd_bus *bus, const char *method, const char *argument, const RecordType *type, void *ret,
+                      json_t **ret_json) {
+        _cleanup_json_ json_t *json = NULL;
+        int k;
+
+        k = client_ask(bus, method, argument, &json);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = client_read_record(json, type, ret);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (ret_json)
+                *ret_json = json;
+        return EXIT_DONE;
+}
+
+int client_ask_array(sd_bus *bus, const char *method, const RecordType *type, void *ret, json_t **ret_json) {
+        _cleanup_json_ json_t *json = NULL;
+        _cleanup_free_ char *why = NULL;
+        int k, r;
+
+        k = client_ask(bus, method, NULL, &json);
+        if (k != EXIT_DONE)
+                return k;
+
+        r = record_read_array(type, json, ret, &why);
+        if (r < 0)
+                return report_invalid_answer(r, why);
+
+        if (ret_json)
+                *ret_json = json;
+        return EXIT_DONE;
+}
+
+int client_get_job(sd_bus *bus, const char *job, JobView *ret, json_t **ret_json) {
+        return client_ask_record(bus, "GetJob", job, job_view_type(), ret, ret_json);
+}
+
+json_t *client_get_changes(sd_bus *bus, const JobView *job) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         const char *text;
         int r;
 
-        if (!streq(json_get_string(job, "state"), "succeeded") || json_get_string(job, "host"))
+        if (!streq(job->record.state, "succeeded") || job->host)
                 return json_object();
         r = sd_bus_call_method(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "GetChanges", NULL, &reply, "s",
-                               json_get_string(job, "job"));
+                               job->record.order.job);
         if (r >= 0)
                 r = sd_bus_message_read_basic(reply, 's', &text);
         return r < 0 ? NULL : json_loads(text, 0, NULL);
 }
 
-int client_list_jobs(sd_bus *bus, json_t **ret) {
-        return client_ask(bus, "ListJobs", NULL, ret);
+int client_list_jobs(sd_bus *bus, JobList *ret, json_t **ret_json) {
+        return client_ask_array(bus, "ListJobs", job_list_type(), ret, ret_json);
 }

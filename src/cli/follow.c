@@ -222,6 +222,7 @@ static void report_silence(Follow *f, const sd_bus_error *error) {
 
 static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         const sd_bus_error *error = sd_bus_message_get_error(reply);
+        _cleanup_(job_record_done) JobRecord job = {};
         _cleanup_json_ json_t *v = NULL;
         const char *text = NULL;
         Follow *f = userdata;
@@ -237,8 +238,8 @@ static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         report_silence(f, error);
         if (!error && sd_bus_message_read_basic(reply, 's', &text) > 0)
                 v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        if (v && json_get_string(v, "state") && json_get_string(v, "text"))
-                on_state(f, json_get_string(v, "state"), json_get_string(v, "text"));
+        if (job_record_read(v, &job, NULL) >= 0 && job.state && job.text)
+                on_state(f, job.state, job.text);
         return 0;
 }
 
@@ -361,16 +362,17 @@ static void say_field(void *userdata, const char *name, const char *value) {
 static int print_end(Follow *f) {
         _cleanup_free_ char *line = format("Job %s: %s: %s", f->job, f->end, f->text ?: "");
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *v = NULL;
+        _cleanup_(job_view_done) JobView job = {};
+        json_t *v;
 
         if (args.json != JSON_OFF && f->mode != FOLLOW_SILENT) {
                 /* The loop has closed its connection at its end. */
-                if (client_open(&bus) == EXIT_DONE && client_get_job(bus, f->job, &v) == EXIT_DONE)
+                if (client_open(&bus) == EXIT_DONE && client_get_job(bus, f->job, &job, &v) == EXIT_DONE)
                         (void) print_json(v);
         } else if ((!f->end_shown && !args.quiet) || args.unit) {
                 if (shows_lines() && !f->any_line && client_open(&bus) == EXIT_DONE &&
-                    client_get_job(bus, f->job, &v) == EXIT_DONE)
-                        job_left_to_do(v, say_field, NULL);
+                    client_get_job(bus, f->job, &job, &v) == EXIT_DONE)
+                        job_left_to_do(&job, say_field, NULL);
                 say(line ?: f->end);
         }
         if (args.unit)

@@ -8,31 +8,33 @@
 
 /* ---- hosts ---- */
 
-static char *host_to_string(const json_t *host) {
-        const char *name = json_get_string(host, "hostname"), *address = json_get_string(host, "address") ?: "?";
+static char *host_to_string(const JobHost *host) {
+        const char *name = host->hostname, *address = host->address ?: "?";
 
         return name ? format("%s (%s)", name, address) : strdup(address);
 }
 
-char *job_host(const json_t *job, const char *address) {
-        const json_t *host = json_find(json_object_get(job, "hosts"), "address", address);
-
-        return host ? host_to_string(host) : strdup(address);
+char *job_host(const JobView *job, const char *address) {
+        FOREACH_ITEM (host, job, hosts)
+                if (streq(host->address, address))
+                        return host_to_string(host);
+        return strdup(address);
 }
 
 /* "etcd-1 on dh1 (10.0.0.1), …"; NULL where it is not known who they were. */
-static char *members_to_string(const json_t *job, const char *when) {
+static char *members_to_string(const JobView *job, bool after) {
         _cleanup_strv_ char **all = NULL;
-        json_t *host;
-        size_t i;
 
-        json_array_foreach (json_object_get(job, "hosts"), i, host) {
+        FOREACH_ITEM (host, job, hosts) {
                 _cleanup_free_ char *on = host_to_string(host), *one = NULL;
+                bool member = after ? json_is_true(host->after) : host->before;
 
-                if (json_is_false(json_object_get(host, when)))
+                if (after && !host->after)
+                        return NULL;
+                if (!member)
                         continue;
-                one = format("%s on %s", json_get_string(host, "name") ?: "a member", on ?: "?");
-                if (!json_is_true(json_object_get(host, when)) || !one || strv_append(&all, one) < 0)
+                one = format("%s on %s", host->name ?: "a member", on ?: "?");
+                if (!one || strv_append(&all, one) < 0)
                         return NULL;
         }
         return all ? strv_join(all, ", ") : NULL;
@@ -67,47 +69,40 @@ static char *options_to_string(const json_t *options) {
         return all ? strv_join(all, ", ") : NULL;
 }
 
-char *job_change(const json_t *change) {
-        const char *what = json_get_string(change, "what") ?: "?";
+char *job_change(const FileChange *change) {
+        const char *what = change->what ?: "?";
 
         return streq(what, "new") || streq(what, "removed") ? strdup(what) : format("changed (%s)", what);
 }
 
 /* ---- all of it ---- */
 
-void job_left_to_do(const json_t *job, JobField on_field, void *userdata) {
-        json_t *item;
-        size_t i;
-
-        json_array_foreach (json_object_get(job, "left"), i, item) {
-                const char *command = json_get_string(item, "command");
-                _cleanup_free_ char *line =
-                        format("%s%s%s", json_get_string(item, "text") ?: "?", command ? ": " : "", command ?: "");
+void job_left_to_do(const JobView *job, JobField on_field, void *userdata) {
+        FOREACH_ITEM (item, job, left) {
+                const char *command = item->command;
+                _cleanup_free_ char *line = format("%s%s%s", item->text ?: "?", command ? ": " : "", command ?: "");
 
                 if (line)
                         on_field(userdata, "Left to do", line);
         }
 }
 
-void job_fields(const json_t *job, JobField on_field, void *userdata) {
+void job_fields(const JobView *job, JobField on_field, void *userdata) {
         const struct {
                 const char *name;
                 char *value; /* owned */
         } fields[] = {
-                { json_get_integer(job, "ended_usec", 0) > 0 ? "Result" : "Now",
-                  copy_or_null(json_get_string(job, "text")) },
-                { "Unreadable", streq(json_get_string(job, "state"), "unreadable")
-                                        ? NULL
-                                        : copy_or_null(json_get_string(job, "unreadable")) },
-                { "Nodes", json_join(json_object_get(job, "nodes"), " ") },
-                { "Requested by", copy_or_null(json_get_string(job, "user")) },
-                { "Done by dhetcd", copy_or_null(json_get_string(job, "release")) },
-                { "Queued", time_to_string((uint64_t) json_get_integer(job, "queued_usec", 0), TIME_ZONE) },
-                { "Ended", time_to_string((uint64_t) json_get_integer(job, "ended_usec", 0), TIME_ZONE) },
-                { "Options", options_to_string(json_object_get(job, "options")) },
-                { "Cluster ID", copy_or_null(json_get_string(job, "cluster_id")) },
-                { "Members before", members_to_string(job, "before") },
-                { "Members after", members_to_string(job, "after") },
+                { job->record.ended_usec > 0 ? "Result" : "Now", copy_or_null(job->record.text) },
+                { "Unreadable", streq(job->record.state, "unreadable") ? NULL : copy_or_null(job->unreadable) },
+                { "Nodes", strv_join(job->record.order.nodes, " ") },
+                { "Requested by", copy_or_null(job->record.order.user) },
+                { "Done by dhetcd", copy_or_null(job->release) },
+                { "Queued", time_to_string(job->record.order.queued_usec, TIME_ZONE) },
+                { "Ended", time_to_string(job->record.ended_usec, TIME_ZONE) },
+                { "Options", options_to_string(job->record.order.options) },
+                { "Cluster ID", copy_or_null(job->cluster_id) },
+                { "Members before", members_to_string(job, /* after= */ false) },
+                { "Members after", members_to_string(job, /* after= */ true) },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(fields); i++) {

@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What "dhetcd show" and "dhetcd report" say of a job in the same words. `job` is what GetJob returns. */
+/* What "dhetcd show" and "dhetcd report" say of a job in the same words. */
 
-#include "basic/json-util.h"
+#include "protocol/job-view.h"
+#include "txn/file-change.h"
 
 /* Calls `on_field` for each known field of a job: "Requested by", "alice". */
 typedef void (*JobField)(void *userdata, const char *name, const char *value);
-void job_fields(const json_t *job, JobField on_field, void *userdata);
+void job_fields(const JobView *job, JobField on_field, void *userdata);
 
 /* What became of the files that an entry of GetChanges names: "new", "changed (content)". Caller frees. */
-char *job_change(const json_t *change);
+char *job_change(const FileChange *change);
 
 /* "dh1 (10.0.0.1)"; the address alone where its name is not known. Caller frees; NULL on OOM. */
-char *job_host(const json_t *job, const char *address);
+char *job_host(const JobView *job, const char *address);
 /* Of those fields, only what the job has left for the operator. */
-void job_left_to_do(const json_t *job, JobField on_field, void *userdata);
+void job_left_to_do(const JobView *job, JobField on_field, void *userdata);

@@ -15,6 +15,7 @@ cli_sources = files(
   'rehearsal.c',
   'table.c',
   'v0.c',
+  'report/report-data.c',
   'report/report-gaps.c',
   'report/report-svg.c',
   'report/report-tolerance.c',
@@ -37,5 +38,5 @@ cli_sources = files(
   'verbs/verb-trust.c',
 )
 executable('dhetcd', cli_sources,
-  dependencies : [traits, remote, disk],
+  dependencies : [traits, remote, disk, txn],
   install : true)

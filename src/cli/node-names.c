@@ -8,6 +8,7 @@
 #include "command-line.h"
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
+#include "protocol/probe.h"
 
 #define BUSY_TRIES 60U /* dhetcdd runs only a few checks at a time, and systemd may start many of our units at once */
 #define BUSY_PAUSE_USEC 250000U
@@ -51,6 +52,7 @@ static int call_resolve(sd_bus *bus, const char *name, bool member, json_t **ret
 /* dhetcdd's host resolves the name: with -H that is not this one, and our own units have no network. */
 static int ask_for_address(const char *name, bool member, char ret[static ADDRESS_MAX]) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(resolve_answer_done) ResolveAnswer resolved = {};
         _cleanup_json_ json_t *answer = NULL;
         int k;
 
@@ -63,8 +65,11 @@ static int ask_for_address(const char *name, bool member, char ret[static ADDRES
         if (k != EXIT_DONE)
                 return k;
 
-        if (!address_canonical(json_get_string(answer, "address") ?: "", ret)) {
-                args.bad_name = strdup(json_get_string(answer, "error") ?: "The name could not be resolved");
+        if (resolve_answer_read(answer, &resolved, NULL) < 0 || !address_canonical(resolved.address, ret)) {
+                _cleanup_(probe_failure_done) ProbeFailure failure = {};
+                bool explained = probe_failure_read(answer, &failure, NULL) >= 0;
+
+                args.bad_name = strdup(explained ? failure.error : "The name could not be resolved");
                 return args.bad_name ? EXIT_DONE : client_fail(-ENOMEM);
         }
         if (!args.quiet)

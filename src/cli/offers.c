@@ -7,11 +7,13 @@
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
+#include "protocol/schedule.h"
 #include "remote/known-hosts.h"
 
 bool has_word(const char *words, const char *word) {
@@ -149,17 +151,18 @@ static json_t *ask_daemon(const Typed *typed, const char *method) {
 
 /* The jobs of these states, which spaces separate; NULL: of any. */
 static void offer_jobs_of(const Typed *typed, const char *states) {
-        _cleanup_json_ json_t *jobs = ask_daemon(typed, "ListJobs");
-        json_t *job;
-        size_t i;
+        _cleanup_json_ json_t *json = ask_daemon(typed, "ListJobs");
+        _cleanup_(job_list_done) JobList jobs = {};
 
-        json_array_foreach (jobs, i, job) {
-                const char *id = json_get_string(job, "job"), *state = json_get_string(job, "state");
-                _cleanup_free_ char *nodes = json_join(json_object_get(job, "nodes"), " "), *text = NULL;
+        if (record_read_array(job_list_type(), json, &jobs, NULL) < 0)
+                return;
 
-                text = format("%s %s", state ?: "", nodes ?: "");
-                if (id && text && state && (!states || has_word(states, state)))
-                        offer(typed, id, text);
+        FOREACH_ITEM (job, &jobs, items) {
+                _cleanup_free_ char *nodes = strv_join(job->nodes, " "),
+                                    *text = format("%s %s", job->state, nodes ?: "");
+
+                if (text && (!states || has_word(states, job->state)))
+                        offer(typed, job->job, text);
         }
 }
 
@@ -185,14 +188,13 @@ void offer_snapshots(const Typed *typed) {
 }
 
 void offer_scheduled(const Typed *typed) {
-        _cleanup_json_ json_t *schedules = ask_daemon(typed, "ListSchedules");
-        json_t *schedule;
-        size_t i;
+        _cleanup_json_ json_t *json = ask_daemon(typed, "ListSchedules");
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
 
-        json_array_foreach (schedules, i, schedule) {
-                const char *node = json_string_value(json_array_get(json_object_get(schedule, "nodes"), 0));
+        if (record_read_array(schedule_list_type(), json, &schedules, NULL) < 0)
+                return;
 
-                if (node)
-                        offer(typed, node, json_get_string(schedule, "on") ?: "");
-        }
+        FOREACH_ITEM (entry, &schedules, items)
+                if (entry->schedule.nodes[0])
+                        offer(typed, entry->schedule.nodes[0], entry->schedule.on);
 }

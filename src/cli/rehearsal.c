@@ -37,44 +37,45 @@ int rehearse_now(char **nodes) {
         return k;
 }
 
-static bool has_all(const json_t *job, char *const *nodes) {
+static bool has_all(const JobEntry *job, char *const *nodes) {
         STRV_FOREACH (node, nodes)
-                if (!json_has_string(json_object_get(job, "nodes"), *node))
+                if (!strv_contains(job->nodes, *node))
                         return false;
         return true;
 }
 
-json_t *last_rehearsal(char *const *nodes) {
+const JobEntry *last_rehearsal(char *const *nodes, JobList *ret_jobs) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *jobs = NULL;
-        json_t *job, *newest = NULL;
-        size_t i;
+        const JobEntry *newest = NULL;
 
-        if (client_open(&bus) != EXIT_DONE || client_list_jobs(bus, &jobs) != EXIT_DONE)
+        if (client_open(&bus) != EXIT_DONE || client_list_jobs(bus, ret_jobs, NULL) != EXIT_DONE)
                 return NULL;
 
-        json_array_foreach (jobs, i, job)
-                if (streq(json_get_string(job, "kind"), "rehearse") && has_all(job, nodes) &&
-                    json_get_integer(job, "ended_usec", 0) > json_get_integer(newest, "ended_usec", 0))
+        FOREACH_ITEM (job, ret_jobs, items)
+                if (streq(job->kind, "rehearse") && has_all(job, nodes) &&
+                    job->ended_usec > (newest ? newest->ended_usec : 0))
                         newest = job;
-        if (!newest)
-                return NULL;
-
-        return json_pack("{ss? ss? sI}", "job", json_get_string(newest, "job"), "state",
-                         json_get_string(newest, "state"), "ended_usec", json_get_integer(newest, "ended_usec", 0));
+        return newest;
 }
 
-void print_rehearsal(const json_t *rehearsal, char *const *nodes) {
-        _cleanup_free_ char *when = time_to_string((uint64_t) json_get_integer(rehearsal, "ended_usec", 0), TIME_DAY),
+void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
+        _cleanup_free_ char *when = time_to_string(rehearsal ? rehearsal->ended_usec : 0, TIME_DAY),
                             *list = strv_join(nodes, " ");
-        const char *job = json_get_string(rehearsal, "job");
+        const char *job = rehearsal ? rehearsal->job : NULL;
 
-        if (!job_id_is_valid(job))
+        if (!rehearsal || !job_id_is_valid(job))
                 fprintf(stderr,
                         "This addition was not rehearsed. To try it now, without any change: dhetcd rehearse %s%s\n",
                         json_object_get(args.options, "move-data-aside") ? "--move-data-aside " : "", list ?: "NODE");
-        else if (streq(json_get_string(rehearsal, "state"), "succeeded"))
+        else if (streq(rehearsal->state, "succeeded"))
                 fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
         else
                 fprintf(stderr, "Last rehearsed: %s, without success; see: dhetcd show %s\n", when ?: "?", job);
+}
+
+json_t *rehearsal_to_json(const JobEntry *rehearsal) {
+        if (!rehearsal)
+                return json_null();
+        return json_pack("{ss ss sI}", "job", rehearsal->job, "state", rehearsal->state, "ended_usec",
+                         (json_int_t) rehearsal->ended_usec);
 }

@@ -3,13 +3,13 @@
 
 /* Rehearsals, as "dhetcd schedule" needs them. */
 
-#include "basic/json-util.h"
+#include "protocol/job-view.h"
 
 /* Rehearses the addition with the options of the command line, and returns an exit code. */
 int rehearse_now(char **nodes);
 
-/* Returns the newest rehearsal on this host that had all of these nodes and has ended: { "job", "state", "ended_usec"
- * }. NULL if there is none. */
-json_t *last_rehearsal(char *const *nodes);
+/* Returns the newest rehearsal that had all of these nodes and has ended, or NULL. It points into *ret_jobs. */
+const JobEntry *last_rehearsal(char *const *nodes, JobList *ret_jobs);
 
-void print_rehearsal(const json_t *rehearsal, char *const *nodes);
+void print_rehearsal(const JobEntry *rehearsal, char *const *nodes);
+json_t *rehearsal_to_json(const JobEntry *rehearsal);

@@ -76,6 +76,9 @@ static Job *first_in_state(const JobQueue *q, JobState state) {
 }
 
 Job *job_queue_running(const JobQueue *q) {
+        if (q->active)
+                return q->active;
+
         for (size_t i = 0; i < q->n; i++)
                 if (q->jobs[i]->state == JOB_RUNNING && !q->jobs[i]->revert)
                         return q->jobs[i];
@@ -121,7 +124,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
         unsigned
                 newer[_JOB_STATE_MAX] = {}; /* by how they ended: jobs that were refused push out no job that was not */
         unsigned backups = 0;               /* which push out no job that can still be rolled back */
-        unsigned proofs = 0;                /* nor do these, which may be made every night too */
+        unsigned routine = 0;               /* nor do these, which may be made every night too */
         uint64_t newest = 0, second = 0;
 
         for (size_t i = 0; i < q->n; i++) {
@@ -141,11 +144,11 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
 
                 if (job_state_is_open(j->state) || j->state == JOB_STUCK || j->kept)
                         continue;
-                if (streq(j->kind->name, "backup") && j->state == JOB_SUCCEEDED) {
+                if (j->kind->is_backup && j->state == JOB_SUCCEEDED) {
                         if (++backups > keep->keep_backups)
                                 return j;
-                } else if (streq(j->kind->name, "verify-backup")) {
-                        if (++proofs > keep->keep_jobs)
+                } else if (j->kind->routine) {
+                        if (++routine > keep->keep_jobs)
                                 return j;
                 } else if (++newer[j->state] > keep->keep_jobs ||
                            (now > j->ended_usec && now - j->ended_usec > keep->keep_days * USEC_PER_DAY))

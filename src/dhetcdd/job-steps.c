@@ -4,98 +4,112 @@
 
 #include "basic/string-util.h"
 
-static json_t *find_step(json_t *steps, const char *name) {
-        json_t *step = json_find(steps, "step", name);
-
-        if (step)
-                return step;
-        step = json_pack("{ss ss sn sn sn sn sn s{}}", "step", name, "state", "running", "started_usec", "ended_usec",
-                         "undo_usec", "undone_usec", "why", "hosts");
-        return step && json_array_append_new(steps, step) >= 0 ? step : NULL;
-}
-
-/* What each type of record says: the step's state from then on (NULL: as before), and which of its times it is. */
+/* The types of record that are about one step, with its state from then on; NULL leaves the state as it is. */
 static const struct {
-        const char *type, *state, *time;
+        const char *type, *state;
 } meanings[] = {
-        { "intent", "running", "started_usec" },
-        { "done", "done", "ended_usec" },
-        { "commit", "done", "ended_usec" },
-        { "skipped", "skipped", "ended_usec" },
-        { "failed", "failed", "ended_usec" },
-        { "undo-failed", NULL, NULL },
-        { "snapshot", NULL, NULL },
+        { "intent", "running" }, { "done", "done" },      { "commit", "done" }, { "skipped", "skipped" },
+        { "failed", "failed" },  { "undo-failed", NULL }, { "snapshot", NULL },
 };
 
-static int read_record(json_t *step, const TxnRecord *record, const char *state, const char *time) {
-        if ((state && json_object_set_new(step, "state", json_string(state)) < 0) ||
-            (time && json_object_set_new(step, time, json_integer(record->time)) < 0) ||
-            (record->why && json_object_set_new(step, "why", json_string(record->why)) < 0) ||
-            (json_is_object(record->digests) &&
-             json_object_update(json_object_get(step, "hosts"), (json_t *) record->digests) < 0))
+static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, const char *state) {
+        JobStep *step = job_view_find_step(view, record->step);
+
+        if (!step) {
+                step = view->steps + view->n_steps++;
+                *step = (JobStep){
+                        .step = pool_strdup(pool, record->step),
+                        .state = "running",
+                        .hosts = pool_take_json(pool, json_object()),
+                };
+                if (!step->step || !step->hosts)
+                        return -ENOMEM;
+        }
+
+        step->state = state ?: step->state;
+        if (streq(state, "running"))
+                step->started_usec = record->time;
+        else if (state)
+                step->ended_usec = record->time;
+
+        if (record->why) {
+                step->why = pool_strdup(pool, record->why);
+                if (!step->why)
+                        return -ENOMEM;
+        }
+        if (json_is_object(record->digests) &&
+            json_object_update((json_t *) step->hosts, (json_t *) record->digests) < 0)
                 return -ENOMEM;
         return 0;
 }
 
-static int set_steps(json_t *steps, const char *state, const char *time, const TxnRecord *record) {
-        json_t *step;
-        size_t i;
+/* An undo covers all steps that were begun. A job that ends as refused or failed has undone nothing. */
+static void apply_to_all(JobView *view, const TxnRecord *record) {
+        const char *end = streq(record->type, "end") ? record->state : NULL;
 
-        json_array_foreach (steps, i, step)
-                if (!streq(json_get_string(step, "state"), "skipped") &&
-                    (json_object_set_new(step, "state", json_string(state)) < 0 ||
-                     json_object_set_new(step, time, json_integer(record->time)) < 0))
-                        return -ENOMEM;
-        return 0;
-}
+        FOREACH_ITEM (step, view, steps) {
+                if (streq(step->state, "skipped"))
+                        continue;
 
-/* It was refused, or failed for good: nothing was undone, and what did not come to its end is why. */
-static int keep_steps(json_t *steps) {
-        json_t *step;
-        size_t i;
-
-        json_array_foreach (steps, i, step) {
-                bool done = json_is_integer(json_object_get(step, "ended_usec")) && !json_get_string(step, "why");
-
-                if (!streq(json_get_string(step, "state"), "skipped") &&
-                    (json_object_set_new(step, "state", json_string(done ? "done" : "failed")) < 0 ||
-                     json_object_set_new(step, "undo_usec", json_null()) < 0))
-                        return -ENOMEM;
-        }
-        return 0;
-}
-
-/* The undo is of all steps that were begun, and complete when the job ends as rolled back. */
-static int read_undo(json_t *steps, const TxnRecord *record, const char *type) {
-        const char *end = streq(type, "end") ? record->state : NULL;
-
-        if (streq(type, "undo"))
-                return set_steps(steps, "undoing", "undo_usec", record);
-        if (streq(end, "rolled-back"))
-                return set_steps(steps, "undone", "undone_usec", record);
-        return streq(end, "refused") || streq(end, "failed") ? keep_steps(steps) : 0;
-}
-
-json_t *job_steps(const TxnRecords *records) {
-        _cleanup_json_ json_t *steps = json_array();
-
-        if (!records)
-                return TAKE_PTR(steps);
-
-        FOREACH_ITEM (record, records, items) {
-                const char *type = record->type, *name = record->step;
-
-                if (read_undo(steps, record, type) < 0)
-                        return NULL;
-                for (size_t k = 0; name && k < ELEMENTSOF(meanings); k++) {
-                        json_t *step;
-
-                        if (!streq(meanings[k].type, type))
-                                continue;
-                        step = find_step(steps, name);
-                        if (!step || read_record(step, record, meanings[k].state, meanings[k].time) < 0)
-                                return NULL;
+                if (streq(record->type, "undo")) {
+                        step->state = "undoing";
+                        step->undo_usec = record->time;
+                } else if (streq(end, "rolled-back")) {
+                        step->state = "undone";
+                        step->undone_usec = record->time;
+                } else if (streq(end, "refused") || streq(end, "failed")) {
+                        step->state = step->ended_usec != 0 && !step->why ? "done" : "failed";
+                        step->undo_usec = 0;
                 }
         }
-        return TAKE_PTR(steps);
+}
+
+int job_view_add_steps(JobView *view, const TxnRecords *records) {
+        JobView added = {};
+        JobStep *all;
+
+        if (!records)
+                return 0;
+
+        all = pool_calloc(&view->pool, view->n_steps + records->n_items, sizeof(JobStep));
+        if (!all)
+                return -ENOMEM;
+        for (size_t i = 0; i < view->n_steps; i++)
+                all[i] = view->steps[i];
+        added.steps = all + view->n_steps;
+
+        FOREACH_ITEM (record, records, items) {
+                apply_to_all(&added, record);
+                for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
+                        if (streq(meanings[i].type, record->type) &&
+                            apply_to_step(&added, &view->pool, record, meanings[i].state) < 0)
+                                return -ENOMEM;
+        }
+        view->steps = all;
+        view->n_steps += added.n_steps;
+        return 0;
+}
+
+static const json_t *find_note(const void *notes, const char *key) {
+        return json_object_get(notes, key);
+}
+
+int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
+        json_t *notes;
+
+        *ret = (JobNotes){};
+        if (!records)
+                return 0;
+
+        notes = pool_take_json(pool, json_object());
+        if (!notes)
+                return -ENOMEM;
+
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, "note") && record->key &&
+                    json_object_set(notes, record->key, (json_t *) record->value ?: json_null()) < 0)
+                        return -ENOMEM;
+
+        record_read_members(job_notes_type(), find_note, notes, pool, ret);
+        return 0;
 }

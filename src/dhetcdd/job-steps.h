@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The steps of a transaction as its log records them, in the order in which they began:
- *
- *   [{"step", "state", "started_usec", "ended_usec", "undo_usec", "undone_usec", "why", "hosts": {ADDRESS: SHA-256}}]
- * state is "running", "done", "skipped", "failed", "undoing" or "undone"; what has not happened is null. "hosts"
- * are those it changes, with the hash of what each had before. NULL on OOM. */
+/* What a job's log says of its steps, and its notes. The results stay valid when the log is freed. */
 
+#include "protocol/job-view.h"
 #include "txn/txn-log.h"
 
-json_t *job_steps(const TxnRecords *records);
+/* Appends the steps to those of the view, in the order in which they began. `records` may be NULL. */
+int job_view_add_steps(JobView *view, const TxnRecords *records) _must_check_;
+
+/* A note that cannot be read is empty. */
+int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) _must_check_;

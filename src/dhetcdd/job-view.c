@@ -5,87 +5,106 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "basic/string-util.h"
 #include "job-steps.h"
+#include "protocol/roster.h"
 
-/* ---- the members before and after ---- */
-
-static json_t *read_job_plan(const char *dir) {
-        _cleanup_free_ char *path = format("%s/plan.json", dir);
-        json_t *plan = NULL;
-
-        return json_file_read(path, &plan, NULL) >= 0 ? plan : NULL;
+/* A job that adds nodes has their member IDs in its roster, too. */
+static bool was_member(const Job *j, const RosterHost *host) {
+        return host->member_id != 0 && !(j->kind->adds && strv_contains(j->nodes, host->address));
 }
 
-/* A job that adds nodes has their member IDs in its plan, too. */
-static bool was_member(const Job *j, const json_t *host) {
-        return json_get_integer(host, "member_id", 0) != 0 &&
-               !(j->kind->adds && strv_contains(j->nodes, json_get_string(host, "address")));
-}
-
-static json_t *membership_of(const Job *j, const json_t *host, const json_t *members) {
-        if (j->kind->rehearses)
+static const json_t *is_member_after(const Job *j, const RosterHost *host, char *const *members) {
+        if (j->kind->rehearses || j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK)
                 return json_boolean(was_member(j, host));
         if (j->state == JOB_SUCCEEDED && members)
-                return json_boolean(json_has_string(members, json_get_string(host, "address")));
-        return j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK
-                       ? json_boolean(was_member(j, host))
-                       : json_null();
+                return json_boolean(strv_contains(members, host->address));
+        return NULL;
 }
 
-static json_t *hosts_to_json(const Job *j, const json_t *plan, const json_t *members) {
-        json_t *list = json_array(), *host;
-        size_t i;
+static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *const *members) {
+        _cleanup_free_ char *path = format("%s/%s/plan.json", jobs_dir, j->id);
+        json_t *json = NULL;
+        RosterRecord roster;
+        JobHost *hosts;
 
-        json_array_foreach (json_object_get(plan, "hosts"), i, host)
-                (void) json_array_append_new(
-                        list, json_pack("{ss? ss? ss? sb so}", "address", json_get_string(host, "address"), "hostname",
-                                        json_get_string(host, "hostname"), "name", json_get_string(host, "name"),
-                                        "before", (int) was_member(j, host), "after", membership_of(j, host, members)));
-        return list;
+        if (json_file_read(path, &json, NULL) < 0)
+                return 0;
+        if (!pool_take_json(&view->pool, json))
+                return -ENOMEM;
+        if (record_read(roster_record_type(), json, &view->pool, &roster, NULL) < 0)
+                return 0;
+
+        hosts = pool_calloc(&view->pool, roster.n_hosts, sizeof(JobHost));
+        if (!hosts)
+                return -ENOMEM;
+
+        FOREACH_ITEM (host, &roster, hosts)
+                hosts[view->n_hosts++] = (JobHost){
+                        .address = host->address,
+                        .hostname = host->hostname,
+                        .name = host->name,
+                        .before = was_member(j, host),
+                        .after = is_member_after(j, host, members),
+                };
+        view->hosts = hosts;
+        view->cluster_id = roster.cluster_id;
+        return 0;
 }
 
-/* ---- the whole ---- */
-
-json_t *job_view(const Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *unit = job_unit_name(j), *dir = job_dir(j, jobs_dir), *reason = NULL, *error = NULL,
-                            *unreadable = NULL;
+int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
+        _cleanup_free_ char *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_json_ json_t *plan = NULL, *more = NULL, *view = job_to_json(j);
+        JobNotes notes;
         TxnState state;
         int r;
 
-        if (!unit || !dir || !view)
-                return NULL;
-        (void) (txn_log_read(dir, &records, NULL, NULL) < 0); /* then there are no steps */
+        *ret = (JobView){ .record = job_to_record(j) };
+        ret->unit = pool_take(&ret->pool, job_unit_name(j));
+        if (!ret->unit)
+                return -ENOMEM;
+
         r = job_log_state(j, jobs_dir, &state, &reason, &error);
-        plan = read_job_plan(dir);
-        (void) (job_check_records(j, jobs_dir, &unreadable) < 0);
-        more = json_pack("{s:s, s:s*, s:s?, s:o, s:O?, s:s?, s:o, s:O?, s:O?, s:O?}", "unit", unit, "unreadable",
-                         unreadable, "reason", r < 0 ? error_text(error, r) : reason, "steps", job_steps(records),
-                         "backup", txn_noted(records, "backup"), "cluster_id", json_get_string(plan, "cluster_id"),
-                         "hosts", hosts_to_json(j, plan, txn_noted(records, "members")), "left",
-                         txn_noted(records, "left"), "restarts", txn_noted(records, "restarts"), "voters",
-                         txn_noted(records, JOB_VOTER_HISTORY_NOTE));
-        return more && json_object_update(view, more) >= 0 ? TAKE_PTR(view) : NULL;
+        ret->reason = pool_strdup(&ret->pool, r < 0 ? error_text(error, r) : reason);
+        if (job_check_records(j, jobs_dir, &unreadable) < 0)
+                ret->unreadable = pool_strdup(&ret->pool, unreadable);
+
+        (void) (job_read_log(j, jobs_dir, &records, NULL) < 0); /* then there are no steps */
+        r = job_view_add_steps(ret, records);
+        if (r < 0)
+                return r;
+
+        r = job_read_notes(records, &ret->pool, &notes);
+        if (r < 0)
+                return r;
+
+        ret->backup = notes.backup;
+        ret->left = notes.left;
+        ret->n_left = notes.n_left;
+        ret->restarts = notes.restarts;
+        ret->n_restarts = notes.n_restarts;
+        ret->voters = notes.voter_history;
+        ret->n_voters = notes.n_voter_history;
+        return add_hosts(ret, j, jobs_dir, notes.members);
 }
 
-json_t *job_view_unreadable(const char *id, const char *parent, const char *why) {
-        _cleanup_free_ char *dir = format("%s/%s", parent, id), *text = text_limit(why, JOB_TEXT_MAX, true);
+int job_view_unreadable(const char *id, const char *parent, const char *why, JobView *ret) {
+        _cleanup_free_ char *dir = format("%s/%s", parent, id);
+        JobOrder *order = &ret->record.order;
         struct stat st = {};
-        json_int_t changed;
 
-        if (!dir || !text)
-                return NULL;
+        *ret = (JobView){ .record.order.uid = -1, .record.state = "unreadable" };
+        ret->unreadable = pool_take(&ret->pool, text_limit(why, JOB_TEXT_MAX, /* printable= */ true));
+        if (!dir || !ret->unreadable)
+                return -ENOMEM;
+
         (void) lstat(dir, &st);
-        changed = (json_int_t) st.st_mtim.tv_sec * (json_int_t) USEC_PER_SEC;
-        return json_pack("{ss s[] s{} sI sI ss so ss s[] s[] sn}", "job", id, "nodes", "options", "queued_usec",
-                         changed, "ended_usec", (json_int_t) 0, "state", "unreadable", "text",
-                         json_sprintf("%s. Its files are kept in %s", text, dir), "unreadable", text, "steps", "hosts",
-                         "backup");
+        order->job = pool_strdup(&ret->pool, id);
+        order->options = pool_take_json(&ret->pool, json_object());
+        order->queued_usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
+        ret->record.text = pool_format(&ret->pool, "%s. Its files are kept in %s", ret->unreadable, dir);
+        return order->job && order->options && ret->record.text ? 0 : -ENOMEM;
 }
 
 char *job_changes(const Job *j, const char *jobs_dir) {

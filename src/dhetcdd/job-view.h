@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A job for whoever asks: job.json, and what its plan and its log record. */
+/* A job for whoever asks: job.json, and what its roster and its log record. The caller frees a view also after a
+ * failure. */
 
 #include "job.h"
+#include "protocol/job-view.h"
 
-/* job.json with "unit", "reason", "steps", "backup", "cluster_id" and "hosts": [ { "address", "hostname", "name" (as a
- * member), "before", "after" (whether it was a member before the job, and is after it; null: not known) } ]. NULL on
- * OOM; what cannot be read is reported as the reason, for a view never fails. */
-json_t *job_view(const Job *j, const char *jobs_dir);
+/* The view points into the job. A record that cannot be read is reported in the view, and is no failure. */
+int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) _must_check_;
+
+/* Stands in for the view of a job whose record in PARENT/ID cannot be read: its state is "unreadable". */
+int job_view_unreadable(const char *id, const char *parent, const char *why, JobView *ret) _must_check_;
 
 /* What a job that has succeeded has changed of its hosts' files, as text; "{}" where nothing is known. Caller frees. */
 char *job_changes(const Job *j, const char *jobs_dir);
-
-/* Stands in for the view of a job whose record in PARENT/ID cannot be read: its state is "unreadable". NULL on OOM. */
-json_t *job_view_unreadable(const char *id, const char *parent, const char *why);

@@ -72,82 +72,92 @@ int job_set_text(Job *j, const char *text) {
         return 0;
 }
 
-json_t *job_to_json(const Job *j) {
-        return json_pack("{s:s, s:s, s:o, s:O, s:I, s:s*, s:I, s:I, s:s, s:s, s:b, s:s*, s:b, s:s*, s:s*, s:b, s:s*}",
-                         "job", j->id, "kind", j->kind->name, "nodes", json_from_strv(j->nodes), "options", j->options,
-                         "uid", (json_int_t) j->uid, "user", j->user, "queued_usec", (json_int_t) j->queued_usec,
-                         "ended_usec", (json_int_t) j->ended_usec, "state", job_state_to_string(j->state), "text",
-                         j->text ?: "", "cancel", (int) j->cancel, "taken_over_from", j->taken_over_from, "revert",
-                         (int) j->revert, "why_revert", j->why_revert, "stuck_text", j->stuck_text, "recover",
-                         (int) j->recover, "without", j->without);
+JobRecord job_to_record(const Job *j) {
+        return (JobRecord){
+                .order.job = j->id,
+                .order.kind = j->kind->name,
+                .order.nodes = j->nodes,
+                .order.options = j->options,
+                .order.uid = j->uid,
+                .order.user = j->user,
+                .order.queued_usec = j->queued_usec,
+                .ended_usec = j->ended_usec,
+                .state = job_state_to_string(j->state),
+                .text = j->text ?: "",
+                .cancel = j->cancel,
+                .taken_over_from = j->taken_over_from,
+                .revert = j->revert,
+                .why_revert = j->why_revert,
+                .stuck_text = j->stuck_text,
+                .recover = j->recover,
+                .without = j->without,
+        };
 }
 
-int job_nodes_from_json(const json_t *array, char ***ret) {
-        _cleanup_strv_ char **nodes = NULL;
-        json_t *v;
-        size_t i;
-        int r;
+json_t *job_to_json(const Job *j) {
+        JobRecord record = job_to_record(j);
 
-        if (!json_is_array(array) || json_array_size(array) == 0 || json_array_size(array) > JOB_NODES_MAX)
-                return -EBADMSG;
-        json_array_foreach (array, i, v) {
-                const char *s = json_string_value(v);
+        return job_record_write(&record);
+}
 
-                if (!s || address_check(s) < 0)
-                        return -EBADMSG;
-                r = strv_append(&nodes, s);
-                if (r < 0)
-                        return r;
-        }
-        *ret = TAKE_PTR(nodes);
+bool job_nodes_are_valid(char *const *nodes) {
+        STRV_FOREACH (node, nodes)
+                if (address_check(*node) < 0)
+                        return false;
+        return strv_length(nodes) >= 1 && strv_length(nodes) <= JOB_NODES_MAX;
+}
+
+static int copy_optional(const char *s, char **ret) {
+        *ret = copy_or_null(s);
+        return s && !*ret ? -ENOMEM : 0;
+}
+
+int job_from_record(const JobRecord *record, Job **ret, char **reterr) {
+        _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
+        const JobOrder *order = &record->order;
+
+        if (!j)
+                return -ENOMEM;
+
+        j->state = job_state_from_string(record->state);
+        j->kind = job_kind_from_string(order->kind);
+        if (!j->kind)
+                return fail(reterr, -EBADMSG, "its kind is unknown to this version of dhetcd");
+        if (!job_id_is_valid(order->job) || !json_is_object(order->options) || j->state < 0)
+                return fail(reterr, -EBADMSG, "it lacks a job ID, a state or options");
+        if (!job_nodes_are_valid(order->nodes))
+                return fail(reterr, -EBADMSG, "its nodes are not a list of 1 to %u addresses", JOB_NODES_MAX);
+
+        memcpy(j->id, order->job, sizeof(j->id));
+        j->nodes = strv_copy(order->nodes);
+        j->options = json_deep_copy(order->options);
+        j->uid = order->uid < 0 ? 0 : (uint32_t) order->uid;
+        j->queued_usec = order->queued_usec;
+        j->ended_usec = record->ended_usec;
+        j->wait_timeout_usec = (uint64_t) json_get_integer(order->options, "wait-timeout", 0);
+        j->cancel = record->cancel;
+        j->revert = record->revert;
+        j->recover = record->recover;
+        if (!j->nodes || !j->options || job_set_text(j, record->text ?: "") < 0 ||
+            copy_optional(order->user, &j->user) < 0 ||
+            copy_optional(record->taken_over_from, &j->taken_over_from) < 0 ||
+            copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
+            copy_optional(record->stuck_text, &j->stuck_text) < 0)
+                return -ENOMEM;
+
+        *ret = TAKE_PTR(j);
         return 0;
 }
 
 int job_from_json(const json_t *v, Job **ret, char **reterr) {
-        _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
-        const char *id = json_string_value(json_object_get(v, "job"));
-        const char *text = json_string_value(json_object_get(v, "text"));
-        const char *from = json_string_value(json_object_get(v, "taken_over_from"));
-        json_t *options = json_object_get(v, "options");
+        _cleanup_(job_record_done) JobRecord record = {};
         int r;
 
-        if (!j)
-                return -ENOMEM;
-        j->state = job_state_from_string(json_string_value(json_object_get(v, "state")));
-        j->kind = job_kind_from_string(json_string_value(json_object_get(v, "kind")));
-        if (!j->kind)
-                return fail(reterr, -EBADMSG, "its kind is unknown to this version of dhetcd");
-        if (!job_id_is_valid(id) || !json_is_object(options) || j->state < 0)
-                return fail(reterr, -EBADMSG, "it lacks a job ID, a state or options");
-        r = job_nodes_from_json(json_object_get(v, "nodes"), &j->nodes);
-        if (r < 0)
-                return fail(reterr, r, "its nodes are not a list of 1 to %u addresses", JOB_NODES_MAX);
-
-        memcpy(j->id, id, sizeof(j->id));
-        j->options = json_incref(options);
-        j->uid = (uint32_t) json_integer_value(json_object_get(v, "uid"));
-        j->queued_usec = (uint64_t) json_integer_value(json_object_get(v, "queued_usec"));
-        j->ended_usec = (uint64_t) json_integer_value(json_object_get(v, "ended_usec"));
-        j->wait_timeout_usec = (uint64_t) json_integer_value(json_object_get(options, "wait-timeout"));
-        j->cancel = json_is_true(json_object_get(v, "cancel"));
-        j->taken_over_from = copy_or_null(from);
-        if (from && !j->taken_over_from)
-                return -ENOMEM;
-        j->revert = json_is_true(json_object_get(v, "revert"));
-        j->recover = json_is_true(json_object_get(v, "recover"));
-        if (json_get_string(v, "without") && !(j->without = strdup(json_get_string(v, "without"))))
-                return -ENOMEM;
-        if (json_get_string(v, "user") && !(j->user = strdup(json_get_string(v, "user"))))
-                return -ENOMEM;
-        if (json_get_string(v, "why_revert") && !(j->why_revert = strdup(json_get_string(v, "why_revert"))))
-                return -ENOMEM;
-        if (json_get_string(v, "stuck_text") && !(j->stuck_text = strdup(json_get_string(v, "stuck_text"))))
-                return -ENOMEM;
-        r = job_set_text(j, text ?: "");
+        r = job_record_read(v, &record, reterr);
         if (r < 0)
                 return r;
-        *ret = TAKE_PTR(j);
-        return 0;
+
+        return job_from_record(&record, ret, reterr);
 }
 
 /* The marker is created before the job is written, and removed after the job has ended. */
@@ -338,4 +348,20 @@ int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_
 
 char *job_unit_name(const Job *j) {
         return format(DHETCD_JOB_UNIT, j->id);
+}
+
+int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, char **reterr) {
+        _cleanup_free_ char *dir = job_dir(j, jobs_dir);
+
+        if (!dir)
+                return -ENOMEM;
+        return txn_log_read(dir, ret, NULL, reterr);
+}
+
+int job_has_lost_hosts(const Job *j, const char *jobs_dir) {
+        _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, jobs_dir, j->id);
+
+        if (!path)
+                return -ENOMEM;
+        return path_exists(path);
 }

@@ -51,8 +51,10 @@ DEFINE_CLEANUP(Job *, job_free)
 
 int job_set_text(Job *j, const char *text) _must_check_;
 
-/* Parses a list of 1 to JOB_NODES_MAX addresses. Returns -EBADMSG for anything else. */
-int job_nodes_from_json(const json_t *array, char ***ret) _must_check_;
+bool job_nodes_are_valid(char *const *nodes); /* 1 to JOB_NODES_MAX addresses */
+
+JobRecord job_to_record(const Job *j); /* points into the job */
+int job_from_record(const JobRecord *record, Job **ret, char **reterr) _must_check_;
 json_t *job_to_json(const Job *j); /* NULL on OOM */
 int job_from_json(const json_t *v, Job **ret, char **reterr) _must_check_;
 
@@ -82,3 +84,8 @@ int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_
 
 /* Returns the name of its worker's unit; NULL on OOM. */
 char *job_unit_name(const Job *j);
+
+int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, char **reterr) _must_check_;
+
+/* Returns 1 if the job has ended without a host that has not come back since. */
+int job_has_lost_hosts(const Job *j, const char *jobs_dir);

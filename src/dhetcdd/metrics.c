@@ -44,7 +44,7 @@ static void put_last_backup(FILE *f, const JobQueue *q) {
         for (size_t i = 0; i < q->n; i++) {
                 const Job *j = q->jobs[i];
 
-                if (streq(j->kind->name, "backup") && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
+                if (j->kind->is_backup && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
                         newest = j->ended_usec;
         }
         write_metric_header(f, "dhetcd_last_backup_timestamp_seconds",

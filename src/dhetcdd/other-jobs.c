@@ -4,110 +4,161 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/string-util.h"
 #include "disk/lock-file.h"
 #include "job-view.h"
-#include "v0/v0.h"
+#include "kinds/kinds.h"
+#include "protocol/roster.h"
+#include "v0/v0-records.h"
 
-/* "dh1 (10.0.0.1)"; the address alone where the job's plan has no name for it. Caller frees. */
-static char *name_of_host(const char *address, const json_t *plan) {
-        const char *name = json_get_string(json_find(json_object_get(plan, "hosts"), "address", address), "hostname");
-
-        return name ? format("%s (%s)", name, address) : strdup(address);
+/* "dh1 (10.0.0.1)"; the address alone where the job's roster has no name for it. Caller frees. */
+static char *name_of_host(const char *address, const RosterRecord *roster) {
+        FOREACH_ITEM (host, roster, hosts)
+                if (streq(host->address, address) && host->hostname)
+                        return format("%s (%s)", host->hostname, address);
+        return strdup(address);
 }
 
 /* A rehearsal that has succeeded is "rolled-back" on the other hosts. */
-static json_t *text_of_job(const char *id, const char *host, const json_t *plan) {
-        if (streq(json_get_string(json_object_get(plan, "job"), "kind"), "rehearse"))
-                return json_sprintf(
-                        "a rehearsal of %s, which always restores this host; on that host, see: dhetcd show %s", host,
-                        id);
-        return json_sprintf("a job of %s; on that host, see: dhetcd show %s", host, id);
+static char *text_of_job(const char *id, const char *address, const PortablePlan *plan) {
+        _cleanup_free_ char *host = name_of_host(address, &plan->plan);
+        const JobKind *kind = job_kind_from_string(plan->job.kind);
+
+        if (kind && kind->rehearses)
+                return format("a rehearsal of %s, which always restores this host; on that host, see: dhetcd show %s",
+                              host ?: address, id);
+        return format("a job of %s; on that host, see: dhetcd show %s", host ?: address, id);
 }
 
-static json_t *job_of_other_host(const char *id) {
-        _cleanup_json_ json_t *plan = NULL, *outcome = NULL, *job = NULL;
+static int job_of_other_host(const char *id, JobView *ret) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_(outcome_file_done) HostOutcome outcome = {};
         _cleanup_(host_lock_done) HostLock lock = {};
-        _cleanup_free_ char *name = NULL, *why = NULL;
-        const char *host;
+        _cleanup_free_ char *path = host_plan_path(id), *why = NULL;
+        JobOrder *order = &ret->record.order;
+        const char *host, *ended;
         bool locked;
         int r;
 
         r = host_records_check(id, &why);
         if (r < 0)
-                return job_view_unreadable(id, DHETCD_HOST_DIR, error_text(why, r));
-        plan = host_plan_read(id); /* a repair has sent none */
-        outcome = host_outcome_read(id);
+                return job_view_unreadable(id, DHETCD_HOST_DIR, error_text(why, r), ret);
+
+        (void) host_outcome_find(id, &outcome);
         locked = host_lock_read(&lock, NULL) > 0 && streq(lock.job, id);
-        host = locked ? lock.coordinator : json_get_string(outcome, "by");
+        host = locked ? lock.coordinator : outcome.by;
         if (!host || address_is_local(host) > 0)
-                return NULL;
+                return -ENOENT;
 
-        name = name_of_host(host, json_object_get(plan, "plan"));
+        if (portable_plan_load(path, &plan, NULL) < 0) /* not every job sends one */
+                plan.job.uid = -1;
 
-        job = json_pack("{ss s[] s{} sI sI ss so ss}", "job", id, "nodes", "options", "queued_usec",
-                        (json_int_t) lock.since_usec, "ended_usec", json_get_integer(outcome, "time_usec", 0), "state",
-                        locked ? "locked" : json_get_string(outcome, "outcome") ?: "unknown", "text",
-                        text_of_job(id, name ?: host, plan), "host", host);
-        if (job && plan && json_object_update(job, json_object_get(plan, "job")) < 0)
-                return NULL;
-        return TAKE_PTR(job);
+        *ret = (JobView){ .pool = TAKE_PTR(plan.pool),
+                          .record.order = plan.job,
+                          .record.ended_usec = outcome.time_usec };
+        order->job = pool_strdup(&ret->pool, id);
+        if (!order->options)
+                order->options = pool_take_json(&ret->pool, json_object());
+        if (order->queued_usec == 0)
+                order->queued_usec = lock.since_usec;
+
+        ended = outcome.outcome ?: "unknown";
+        ret->record.state = pool_strdup(&ret->pool, locked ? "locked" : ended);
+        ret->record.text = pool_take(&ret->pool, text_of_job(id, host, &plan));
+        ret->host = pool_strdup(&ret->pool, host);
+        return order->job && order->options && ret->record.state && ret->record.text && ret->host ? 0 : -ENOMEM;
 }
 
 /* A job of this host whose record was not loaded into the queue. */
-static json_t *unloaded_job(const char *id) {
+static int unloaded_job(const char *id, JobView *ret) {
         _cleanup_(job_freep) Job *j = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
         if (v0_is_job(DHETCD_JOBS_DIR, id))
-                return v0_job_view(DHETCD_JOBS_DIR, id);
+                return v0_job_view(DHETCD_JOBS_DIR, id, ret);
+
         r = job_load(DHETCD_JOBS_DIR, id, &j, &why);
         if (r < 0)
-                return job_view_unreadable(id, DHETCD_JOBS_DIR, error_text(why, r));
-        return job_view_unreadable(id, DHETCD_JOBS_DIR, "its record is not loaded yet; run: systemctl restart dhetcdd");
+                return job_view_unreadable(id, DHETCD_JOBS_DIR, error_text(why, r), ret);
+        return job_view_unreadable(id, DHETCD_JOBS_DIR, "its record is not loaded yet; run: systemctl restart dhetcdd",
+                                   ret);
 }
 
-json_t *other_job(const char *id) {
+int other_job(const char *id, JobView *ret) {
         _cleanup_free_ char *dir = NULL;
 
         if (!job_id_is_valid(id))
-                return NULL;
+                return -ENOENT;
+
         dir = format("%s/%s", DHETCD_JOBS_DIR, id);
         if (!dir)
-                return NULL;
-        return path_exists(dir) != 0 ? unloaded_job(id) : job_of_other_host(id);
+                return -ENOMEM;
+        if (path_exists(dir) != 0)
+                return unloaded_job(id, ret);
+        return job_of_other_host(id, ret);
 }
 
-static int insert_by_time(json_t *jobs, json_t *job) {
-        size_t at = json_array_size(jobs);
+/* Takes the view over on success. */
+static int insert_by_time(OtherJobs *jobs, JobView *job) {
+        JobView *grown = reallocarray(jobs->items, jobs->n_items + 1, sizeof(JobView));
+        size_t at = jobs->n_items;
 
-        while (at > 0 && json_get_integer(json_array_get(jobs, at - 1), "queued_usec", 0) >
-                                 json_get_integer(job, "queued_usec", 0))
-                at--;
-        return json_array_insert_new(jobs, at, job);
+        if (!grown)
+                return -ENOMEM;
+        jobs->items = grown;
+        jobs->n_items++;
+
+        for (; at > 0 && grown[at - 1].record.order.queued_usec > job->record.order.queued_usec; at--)
+                grown[at] = grown[at - 1];
+        grown[at] = *job;
+        *job = (JobView){};
+        return 0;
 }
 
-static int add_jobs_of(const char *path, const JobQueue *own, json_t *jobs) {
+static bool has_job(const OtherJobs *jobs, const char *id) {
+        FOREACH_ITEM (job, jobs, items)
+                if (streq(job->record.order.job, id))
+                        return true;
+        return false;
+}
+
+static int add_jobs_of(const char *path, const JobQueue *own, OtherJobs *jobs) {
         _cleanup_(closedirp) DIR *dir = opendir(path);
         struct dirent *entry;
 
         while (dir && (entry = readdir(dir))) {
-                json_t *job;
+                _cleanup_(job_view_done) JobView job = {};
+                int r;
 
-                if (job_queue_find(own, entry->d_name) || json_find(jobs, "job", entry->d_name))
+                if (job_queue_find(own, entry->d_name) || has_job(jobs, entry->d_name))
                         continue;
-                job = other_job(entry->d_name);
-                if (job && insert_by_time(jobs, job) < 0)
-                        return -ENOMEM;
+
+                r = other_job(entry->d_name, &job);
+                if (r == -ENOENT)
+                        continue;
+                if (r < 0)
+                        return r;
+
+                r = insert_by_time(jobs, &job);
+                if (r < 0)
+                        return r;
         }
         return 0;
 }
 
-json_t *other_jobs(const JobQueue *own) {
-        _cleanup_json_ json_t *jobs = json_array();
+int other_jobs_read(const JobQueue *own, OtherJobs *jobs) {
+        int r;
 
-        if (add_jobs_of(DHETCD_JOBS_DIR, own, jobs) < 0 || add_jobs_of(DHETCD_HOST_DIR, own, jobs) < 0)
-                return NULL;
-        return TAKE_PTR(jobs);
+        r = add_jobs_of(DHETCD_JOBS_DIR, own, jobs);
+        if (r < 0)
+                return r;
+
+        return add_jobs_of(DHETCD_HOST_DIR, own, jobs);
+}
+
+void other_jobs_done(OtherJobs *jobs) {
+        FOREACH_ITEM (job, jobs, items)
+                job_view_done(job);
+        free(jobs->items);
+        *jobs = (OtherJobs){};
 }

@@ -31,8 +31,8 @@ bool add_timer_takes(const char *on) {
         return n > 0 && n <= ON_SIZE_MAX && strspn(on, taken) == n && strspn(on, " ") < n;
 }
 
-int add_timer_write(const char *dir, const char *node, const json_t *schedule, char **reterr) {
-        _cleanup_json_ json_t *stored = record_with_format(schedule);
+int add_timer_write(const char *dir, const char *node, const Schedule *schedule, char **reterr) {
+        _cleanup_json_ json_t *json = schedule_write(schedule), *stored = record_with_format(json);
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node),
                             *path = format("%s/50-schedule.conf", folder), *record = json_to_text(stored, JSON_COMPACT),
                             *text = NULL;
@@ -40,7 +40,7 @@ int add_timer_write(const char *dir, const char *node, const json_t *schedule, c
 
         text = format("# Written by dhetcdd. To change it: dhetcd unschedule %s, then dhetcd schedule.\n"
                       "# %s\n[Timer]\nOnCalendar=\nOnCalendar=%s\n",
-                      node, record ?: "", json_get_string(schedule, "on") ?: "");
+                      node, record ?: "", schedule->on);
         r = folder && path && record && text ? mkdir_durable(folder, 0755) : -ENOMEM;
         if (r >= 0)
                 r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
@@ -59,7 +59,7 @@ int add_timer_remove(const char *dir, const char *node, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;
 }
 
-static int parse_schedule_file(const char *path, const char *node, json_t **ret, char **reterr) {
+static int parse_schedule_file(const char *path, const char *node, Pool **pool, Schedule *ret, char **reterr) {
         _cleanup_free_ char *text = NULL;
         _cleanup_json_ json_t *v = NULL;
         const char *record;
@@ -73,48 +73,81 @@ static int parse_schedule_file(const char *path, const char *node, json_t **ret,
         r = record_take_format(v, path, reterr);
         if (r < 0)
                 return r;
-        if (!streq(json_string_value(json_array_get(json_object_get(v, "nodes"), 0)), node) ||
-            !json_get_string(v, "on") || !json_get_string(v, "until") || !json_is_object(json_object_get(v, "options")))
+
+        if (v && !pool_take_json(pool, json_incref(v)))
+                return -ENOMEM;
+
+        r = record_read(schedule_type(), v, pool, ret, NULL);
+        if (r == -ENOMEM)
+                return r;
+        if (r < 0 || !streq(ret->nodes[0], node) || !json_is_object(ret->options))
                 return fail(reterr, -EBADMSG, "%s is damaged; run \"dhetcd unschedule %s\" and schedule it again", path,
                             node);
-        *ret = TAKE_PTR(v);
         return 0;
 }
 
-/* Returns NULL where the folder has only the operator's own drop-ins, and on OOM. */
-static json_t *read_schedule_file(const char *dir, const char *node) {
+/* Returns -ENOENT if the folder has only the operator's own drop-ins. */
+static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *ret) {
         _cleanup_free_ char *path = add_timer_path(dir, node), *why = NULL;
-        json_t *v = NULL;
         int r;
 
         if (!path)
-                return NULL;
-        r = parse_schedule_file(path, node, &v, &why);
+                return -ENOMEM;
+
+        r = parse_schedule_file(path, node, pool, &ret->schedule, &why);
         if (r >= 0 || r == -ENOENT)
-                return v;
-        return json_pack("{s[s] s{} ss ss sI ss}", "nodes", node, "options", "on",
-                         r == -EPROTONOSUPPORT ? "(newer format)" : "(damaged)", "until", "", "uid", (json_int_t) 0,
-                         "unreadable", error_text(why, r));
+                return r;
+
+        ret->schedule = (Schedule){
+                .nodes = pool_take_strv(pool, strv_copy((char *[]){ node, NULL })),
+                .options = pool_take_json(pool, json_object()),
+                .on = r == -EPROTONOSUPPORT ? "(newer format)" : "(damaged)",
+                .until = "",
+        };
+        ret->unreadable = pool_strdup(pool, error_text(why, r));
+        return ret->schedule.nodes && ret->schedule.options && ret->unreadable ? 0 : -ENOMEM;
 }
 
-json_t *add_timers_read(const char *dir) {
+static int list_timer_nodes(const char *dir, char ***nodes) {
         _cleanup_(closedirp) DIR *d = opendir(dir);
-        _cleanup_json_ json_t *all = json_array();
         const size_t prefix = strlen(PREFIX), suffix = strlen(SUFFIX);
         struct dirent *e;
 
-        while (all && d && (e = readdir(d))) {
+        while (d && (e = readdir(d))) {
                 size_t n = strlen(e->d_name);
                 _cleanup_free_ char *node = NULL;
-                json_t *v;
 
                 if (n <= prefix + suffix || strncmp(e->d_name, PREFIX, prefix) != 0 ||
                     !streq(e->d_name + n - suffix, SUFFIX))
                         continue;
+
                 node = strndup(e->d_name + prefix, n - prefix - suffix);
-                v = node && address_check(node) >= 0 ? read_schedule_file(dir, node) : NULL;
-                if (v && json_array_append_new(all, v) < 0)
-                        return NULL;
+                if (!node || (address_check(node) >= 0 && strv_append(nodes, node) < 0))
+                        return -ENOMEM;
         }
-        return TAKE_PTR(all);
+        return 0;
+}
+
+int add_timers_read(const char *dir, ScheduleList *ret) {
+        _cleanup_strv_ char **nodes = NULL;
+        int r;
+
+        *ret = (ScheduleList){};
+        r = list_timer_nodes(dir, &nodes);
+        if (r < 0)
+                return r;
+
+        ret->items = pool_calloc(&ret->pool, strv_length(nodes), sizeof(ScheduleEntry));
+        if (!ret->items)
+                return -ENOMEM;
+
+        STRV_FOREACH (node, nodes) {
+                r = read_entry(dir, *node, &ret->pool, ret->items + ret->n_items);
+                if (r == -ENOENT)
+                        continue;
+                if (r < 0)
+                        return r;
+                ret->n_items++;
+        }
+        return 0;
 }

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# What jobs change on a host, where it is, and whose. May use basic and deephaven.
+# What jobs change on a host, where it is, and whose. May use basic, protocol and deephaven.
 disk = declare_dependency(
   link_with : static_library('disk',
     'add-timer.c', 'data-directory.c', 'data-fill.c', 'data-owner.c', 'data-path.c', 'data-place.c', 'lock-file.c',
     'origin.c', 'own-address.c', 'restore-program.c', 'roots.c',
     'backup/backup-file.c', 'backup/backup-store.c', 'backup/data-swap.c',
     include_directories : src_inc,
-    dependencies : deephaven),
-  dependencies : deephaven)
+    dependencies : [deephaven, protocol]),
+  dependencies : [deephaven, protocol])

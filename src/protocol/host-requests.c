@@ -55,7 +55,7 @@ DEFINE_RECORD(SurveyRequest, survey_request,
 
 DEFINE_RECORD(SetTimerRequest, set_timer_request,
         FIELD(node),
-        FIELD(schedule));
+        FIELD_RECORD(schedule, schedule));
 
 DEFINE_RECORD(GenerateRequest, generate_request,
         FIELD_RECORD(membership, membership_record, .flat = true),

@@ -15,6 +15,7 @@
 #include "host-answers.h"
 #include "membership-record.h"
 #include "survey.h"
+#include "schedule.h"
 
 typedef struct HostCall {
         const char *job, *step;
@@ -96,7 +97,7 @@ typedef struct SurveyRequest {
 typedef struct SetTimerRequest {
         Pool *pool;
         const char *node;
-        const json_t *schedule; /* NULL removes the timer */
+        const Schedule *schedule; /* NULL removes the timer */
 } SetTimerRequest;
 
 /* Runs config_generator.sh on copies. The package gets the present passwords and trusts the members. It is kept as

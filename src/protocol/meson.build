@@ -10,10 +10,13 @@ protocol_sources = files(
   'job-kind.c',
   'job-notes.c',
   'job-record.c',
+  'job-view.c',
   'membership-record.c',
   'method-files.c',
+  'probe.c',
   'proof.c',
   'roster.c',
+  'schedule.c',
   'survey.c',
 )
 protocol_needs = [basic]

@@ -10,6 +10,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/text-diff.h"
+#include "file-change.h"
 #include "snapshot-internal.h"
 
 #define SENTENCES_MAX 100U
@@ -87,18 +88,25 @@ static const char *what_differs(const TreeEntry *a, const TreeEntry *b) {
         return streq(what, TREE_TIME_DIFFERS) ? NULL : what;
 }
 
+static int append_change(json_t *list, const FileChange *change) {
+        return json_array_append_new(list, record_write(file_change_type(), change)) < 0 ? -ENOMEM : 0;
+}
+
 /* Paths that differ alike are one entry of the list. */
 static int add_diff_entry(Diff *d, const char *path, const char *what, const char *diff) {
-        json_t *name = json_string(path) ?: json_string("a file whose name is not UTF-8"), *entry;
+        _cleanup_json_ json_t *name = json_string(path) ?: json_string("a file whose name is not UTF-8");
+        char *paths[] = { (char *) json_string_value(name), NULL };
+        json_t *entry;
         size_t i;
+
+        if (!name)
+                return -ENOMEM;
 
         json_array_foreach (d->list, i, entry)
                 if (streq(json_get_string(entry, "what"), what) && streq(json_get_string(entry, "diff"), diff))
-                        return json_array_append_new(json_object_get(entry, "paths"), name) < 0 ? -ENOMEM : 0;
+                        return json_array_append(json_object_get(entry, "paths"), name) < 0 ? -ENOMEM : 0;
         d->size += diff ? strlen(diff) : 0;
-        return json_array_append_new(d->list, json_pack("{ss s[o] ss?}", "what", what, "paths", name, "diff", diff)) < 0
-                       ? -ENOMEM
-                       : 0;
+        return append_change(d->list, &(FileChange){ .what = what, .paths = paths, .diff = diff });
 }
 
 static int compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
@@ -124,11 +132,12 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
         free(d.last_hunks);
         if (r < 0)
                 return r;
-        if (d.paths > PATHS_MAX &&
-            json_array_append_new(list,
-                                  json_pack("{so s[] sn}", "what", json_sprintf("%zu more files", d.paths - PATHS_MAX),
-                                            "paths", "diff")) < 0)
-                return -ENOMEM;
+        if (d.paths > PATHS_MAX) {
+                _cleanup_free_ char *more = format("%zu more files", d.paths - PATHS_MAX);
+
+                if (!more || append_change(list, &(FileChange){ .what = more }) < 0)
+                        return -ENOMEM;
+        }
         *ret = TAKE_PTR(list);
         return 0;
 }

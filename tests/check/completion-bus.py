@@ -13,7 +13,7 @@ STATES = {"aaaaaaaa": "running", "bbbbbbbb": "succeeded", "cccccccc": "stuck", "
 ANSWERS = {
     b"Hello": ":1.1",
     b"ListJobs": json.dumps([{"job": job, "state": state, "nodes": ["10.0.0.2"]} for job, state in STATES.items()]),
-    b"ListSchedules": json.dumps([{"nodes": ["10.0.0.8", "10.0.0.9"], "on": "Sat 02:00"}]),
+    b"ListSchedules": json.dumps([{"nodes": ["10.0.0.8", "10.0.0.9"], "options": {}, "on": "Sat 02:00", "until": ""}]),
 }
 
 

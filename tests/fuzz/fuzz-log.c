@@ -57,12 +57,12 @@ static char *write_log(const char *text, size_t size, size_t *ret_size) {
 
 static void ask_records(const TxnRecords *records) {
         TxnState state = txn_state_of(records);
-        _cleanup_json_ json_t *steps = job_steps(records);
+        _cleanup_(job_view_done) JobView view = {};
         const char *why = txn_reason_of(records);
 
         MUST(state >= 0 && state < _TXN_STATE_MAX && (state == TXN_EMPTY) == (records->n_items == 0));
         MUST(!txn_is_at_end(records) || state >= TXN_SUCCEEDED);
-        MUST(steps && json_array_size(steps) <= records->n_items);
+        MUST(job_view_add_steps(&view, records) >= 0 && view.n_steps <= records->n_items);
         MUST(!why == !txn_cause_of(records));
         MUST(!txn_last_words_of(records) || why);
         MUST(!txn_advice_of(records) || state == TXN_STUCK);

@@ -18,7 +18,7 @@ if get_option('fuzz')
     'job' : [['../../src/dhetcdd/job.c'], kinds, []],
     'known-hosts' : [[], remote, []],
     'last-words' : [[], remote, []],
-    'log' : [['../../src/dhetcdd/job-steps.c'], txn, []],
+    'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
     'package' : [[], disk, []],
     'survey' : [[], kinds, []],
   }

@@ -14,17 +14,32 @@ static void test_done_and_undone(void **state) {
                            "{'type':'failed','step':'unpack','time':30,'why':'no'},"
                            "{'type':'undo','time':31},"
                            "{'type':'end','state':'rolled-back','time':50}]");
-        _cleanup_json_ json_t *steps = job_steps(records);
-        const json_t *unpack;
+        _cleanup_(job_view_done) JobView view = {};
+        const JobStep *unpack;
 
-        assert_int_equal(json_array_size(steps), 2);
-        assert_string_equal(json_get_string(json_array_get(steps, 0), "state"), "undone");
-        assert_int_equal(json_get_integer(json_array_get(steps, 0), "ended_usec", 0), 15);
-        unpack = json_array_get(steps, 1);
-        assert_string_equal(json_get_string(unpack, "state"), "undone");
-        assert_string_equal(json_get_string(unpack, "why"), "no");
-        assert_int_equal(json_get_integer(unpack, "undone_usec", 0), 50);
-        assert_string_equal(json_get_string(json_object_get(unpack, "hosts"), "10.0.0.1"), "ab");
+        assert_int_equal(job_view_add_steps(&view, records), 0);
+        records = txn_records_free(records);
+        assert_int_equal(view.n_steps, 2);
+        assert_string_equal(view.steps[0].state, "undone");
+        assert_int_equal(view.steps[0].ended_usec, 15);
+        unpack = view.steps + 1;
+        assert_string_equal(unpack->state, "undone");
+        assert_string_equal(unpack->why, "no");
+        assert_int_equal(unpack->undone_usec, 50);
+        assert_string_equal(json_get_string(unpack->hosts, "10.0.0.1"), "ab");
+}
+
+static void test_newest_note_counts(void **state) {
+        _cleanup_(txn_records_freep) TxnRecords *records = records_of("[{'type':'note','key':'summary','value':'old'},"
+                                                                      "{'type':'note','key':'backup','value':7},"
+                                                                      "{'type':'note','key':'summary','value':'new'}]");
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        JobNotes notes;
+
+        assert_int_equal(job_read_notes(records, &pool, &notes), 0);
+        records = txn_records_free(records);
+        assert_string_equal(notes.summary, "new");
+        assert_null(notes.backup);
 }
 
 /* A log is no promise of what is in it. */
@@ -32,15 +47,18 @@ static void test_nonsense(void **state) {
         _cleanup_(txn_records_freep) TxnRecords *records =
                 records_of("[1,{},{'type':'done'},{'type':1,'step':2},{'step':'x','type':'y'},"
                            "{'type':'intent','step':'a','time':'b'},{'type':'intent','step':'b'}]");
-        _cleanup_json_ json_t *steps = job_steps(records), *none = job_steps(NULL);
+        _cleanup_(job_view_done) JobView view = {};
 
-        assert_int_equal(json_array_size(steps), 1);
-        assert_int_equal(json_array_size(none), 0);
+        assert_int_equal(job_view_add_steps(&view, NULL), 0);
+        assert_int_equal(view.n_steps, 0);
+        assert_int_equal(job_view_add_steps(&view, records), 0);
+        assert_int_equal(view.n_steps, 1);
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_done_and_undone),
+                cmocka_unit_test(test_newest_note_counts),
                 cmocka_unit_test(test_nonsense),
         };
 

@@ -82,16 +82,18 @@ static void test_log(void **state) {
 }
 
 static void test_schedule(void **state) {
-        _cleanup_json_ json_t *schedule = json_pack("{s[s] s{} ss ss si}", "nodes", "10.0.0.2", "options", "on", "Sat",
-                                                    "until", "", "uid", 7),
-                              *all = NULL;
+        _cleanup_json_ json_t *schedule =
+                json_pack("{s[s] s{} ss ss si}", "nodes", "10.0.0.2", "options", "on", "Sat", "until", "", "uid", 7);
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        _cleanup_(schedule_done) Schedule record = {};
         _cleanup_free_ char *path = add_timer_path(dir, "10.0.0.2");
 
-        assert_int_equal(add_timer_write(dir, "10.0.0.2", schedule, NULL), 0);
+        assert_int_equal(schedule_read(schedule, &record, NULL), 0);
+        assert_int_equal(add_timer_write(dir, "10.0.0.2", &record, NULL), 0);
         make_newer(path, "\"format\":1");
-        all = add_timers_read(dir);
-        assert_non_null(strstr(json_get_string(json_array_get(all, 0), "unreadable"), "has format 9"));
-        assert_false(add_timer_takes(json_get_string(json_array_get(all, 0), "on")));
+        assert_int_equal(add_timers_read(dir, &all), 0);
+        assert_non_null(strstr(all.items->unreadable, "has format 9"));
+        assert_false(add_timer_takes(all.items->schedule.on));
 }
 
 static void test_snapshot(void **state) {

@@ -34,6 +34,13 @@ static void test_escape(void **state) {
         }
 }
 
+static char *html_of(const json_t *data) {
+        _cleanup_(report_done) Report report = {};
+
+        assert_int_equal(report_read(data, &report, NULL), 0);
+        return report_html(&report);
+}
+
 #define EVIL "\"'><script>x</script>"
 
 /* Every text that comes from elsewhere is hostile. */
@@ -50,7 +57,7 @@ static void test_nothing_gets_out(void **state) {
         _cleanup_free_ char *html = NULL;
 
         assert_non_null(data);
-        html = report_html(data);
+        html = html_of(data);
         assert_non_null(html);
         assert_null(strstr(html, "<script"));
         assert_null(strstr(html, "\"'"));
@@ -77,11 +84,13 @@ static void test_fields(void **state) {
                 "\"after\": null}, {\"address\": \"10.0.0.2\", \"name\": \"etcd-2\", \"before\": false, \"after\": "
                 "null}]}";
         _cleanup_json_ json_t *v = json_loads(job, 0, NULL);
+        _cleanup_(job_view_done) JobView view = {};
         _cleanup_free_ char *text = NULL;
         size_t size;
         FILE *f = open_memstream(&text, &size);
 
-        job_fields(v, append_field, f);
+        assert_int_equal(job_view_read(v, &view, NULL), 0);
+        job_fields(&view, append_field, f);
         fclose(f);
         assert_string_equal(text, "Now=done\nNodes=10.0.0.2\nRequested by=alice\nQueued=-\nEnded=-\n"
                                   "Options=wait: yes, restart: needed, wait-timeout: 1min 30s\n"
@@ -102,7 +111,8 @@ static void test_gaps(void **state) {
         static const size_t expected[] = { 0, 1 + 2, 2 + 0, 0 + 0 }; /* by the number of members before */
 
         for (size_t members = 1; members < ELEMENTSOF(expected); members++) {
-                _cleanup_json_ json_t *gaps = NULL, *data = NULL;
+                _cleanup_(report_done) Report report = {};
+                _cleanup_json_ json_t *data = NULL;
                 json_t *hosts = json_object(), *lines = json_array();
 
                 for (size_t i = 0; i < members; i++) {
@@ -116,11 +126,12 @@ static void test_gaps(void **state) {
                 data = json_pack("{s{s[{ss so} {ss sI}]} so}", "job", "steps", "step", "trust-new-ca", "hosts", hosts,
                                  "step", "restart", "started_usec", (json_int_t) 1000, "lines", lines);
                 assert_non_null(data);
-                gaps = report_gaps(data);
-                assert_int_equal(json_array_size(gaps), expected[members]);
+                assert_int_equal(report_read(data, &report, NULL), 0);
+                assert_int_equal(report_find_gaps(&report), 0);
+                assert_int_equal(report.n_gaps, expected[members]);
                 if (expected[members] > 0) {
-                        assert_int_equal(json_get_integer(json_array_get(gaps, 0), "from_usec", 0), 10);
-                        assert_int_equal(json_get_integer(json_array_get(gaps, 0), "until_usec", 0), 14);
+                        assert_int_equal(report.gaps[0].from_usec, 10);
+                        assert_int_equal(report.gaps[0].until_usec, 14);
                 }
         }
 }
@@ -148,7 +159,7 @@ static void test_picture(void **state) {
         _cleanup_free_ char *html = NULL;
 
         assert_non_null(data);
-        html = report_html(data);
+        html = html_of(data);
         assert_non_null(html);
         assert_int_equal(count(html, "<polyline"), 2);
         assert_int_equal(count(html, "textLength="), 1);
@@ -162,23 +173,25 @@ static void test_tolerance(void **state) {
                 "{\"usec\": 1000000, \"voters\": 3}, {\"usec\": 5000000, \"voters\": 4},"
                 "{\"usec\": 5800000, \"voters\": 5}]}}";
         static const json_int_t expected[][2] = { { 3, 1 }, { 3, 0 }, { 3, 1 }, { 4, 1 }, { 5, 2 } };
-        _cleanup_json_ json_t *data = json_loads(text, 0, NULL), *periods = report_tolerance(data);
+        _cleanup_json_ json_t *data = json_loads(text, 0, NULL);
+        _cleanup_(report_done) Report report = {};
         _cleanup_free_ char *html = NULL;
 
-        assert_int_equal(json_array_size(periods), ELEMENTSOF(expected));
+        assert_int_equal(report_read(data, &report, NULL), 0);
+        assert_int_equal(report_find_tolerance(&report), 0);
+        assert_int_equal(report.n_tolerance, ELEMENTSOF(expected));
         for (size_t i = 0; i < ELEMENTSOF(expected); i++) {
-                assert_int_equal(json_get_integer(json_array_get(periods, i), "voters", 0), expected[i][0]);
-                assert_int_equal(json_get_integer(json_array_get(periods, i), "tolerance", -9), expected[i][1]);
+                assert_int_equal(report.tolerance[i].voters, expected[i][0]);
+                assert_int_equal(report.tolerance[i].tolerance, expected[i][1]);
         }
-        assert_int_equal(json_object_set(data, "tolerance", periods), 0);
-        html = report_html(data);
+        html = report_html(&report);
         assert_non_null(strstr(html, "an even number of voters for 800ms"));
         assert_non_null(strstr(html, ">2 of 5<"));
 }
 
 static void test_nothing_is_known(void **state) {
         _cleanup_json_ json_t *data = json_object();
-        _cleanup_free_ char *html = report_html(data);
+        _cleanup_free_ char *html = html_of(data);
 
         assert_non_null(html);
         assert_null(strstr(html, "<svg"));

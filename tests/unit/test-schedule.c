@@ -50,29 +50,33 @@ static void test_record(void **state) {
         _cleanup_json_ json_t *schedule =
                                       json_pack("{s[ss] s{ss} ss ss si}", "nodes", "10.0.0.2", "10.0.0.3", "options",
                                                 "restart", "always", "on", "Sat 02:00", "until", "05:00", "uid", 7),
-                              *all = NULL, *damaged = NULL, *none = NULL;
+                              *again = NULL;
+        _cleanup_(schedule_list_done) ScheduleList all = {}, damaged = {}, none = {};
+        _cleanup_(schedule_done) Schedule record = {};
         char dir[] = "/tmp/test-schedule-XXXXXX";
         _cleanup_free_ char *dropin = NULL, *text = NULL;
 
         assert_non_null(mkdtemp(dir));
-        assert_int_equal(add_timer_write(dir, "10.0.0.2", schedule, NULL), 0);
+        assert_int_equal(schedule_read(schedule, &record, NULL), 0);
+        assert_int_equal(add_timer_write(dir, "10.0.0.2", &record, NULL), 0);
         dropin = format("%s/dhetcd-add@10.0.0.2.timer.d/50-schedule.conf", dir);
         assert_int_equal(read_file(dropin, 4096, false, &text, NULL), 0);
         assert_non_null(strstr(text, "\nOnCalendar=\nOnCalendar=Sat 02:00\n"));
-        all = add_timers_read(dir);
-        assert_int_equal(json_array_size(all), 1);
-        assert_true(json_equal(json_array_get(all, 0), schedule));
+        assert_int_equal(add_timers_read(dir, &all), 0);
+        assert_int_equal(all.n_items, 1);
+        again = schedule_write(&all.items->schedule);
+        assert_true(json_equal(again, schedule));
 
         assert_int_equal(write_file_durable(dropin, "# {", 3, 0644, (uid_t) -1, (gid_t) -1), 0);
-        damaged = add_timers_read(dir);
-        assert_true(json_has_string(json_object_get(json_array_get(damaged, 0), "nodes"), "10.0.0.2"));
-        assert_false(add_timer_takes(json_get_string(json_array_get(damaged, 0), "on")));
+        assert_int_equal(add_timers_read(dir, &damaged), 0);
+        assert_non_null(schedule_list_find(&damaged, "10.0.0.2"));
+        assert_false(add_timer_takes(damaged.items->schedule.on));
 
         assert_int_equal(add_timer_remove(dir, "10.0.0.2", NULL), 0);
         assert_int_equal(add_timer_remove(dir, "10.0.0.2", NULL), 0);
         assert_int_equal(path_exists(dropin), 0);
-        none = add_timers_read(dir);
-        assert_int_equal(json_array_size(none), 0);
+        assert_int_equal(add_timers_read(dir, &none), 0);
+        assert_int_equal(none.n_items, 0);
         assert_int_equal(remove_tree(dir), 0);
 }
 

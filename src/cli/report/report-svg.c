@@ -20,32 +20,30 @@
 
 typedef struct Chart {
         FILE *f;
-        json_int_t from, until; /* microseconds */
+        int64_t from, until; /* microseconds */
         double y;
 } Chart;
 
-static double x_of(const Chart *c, json_int_t usec) {
+static double x_of(const Chart *c, int64_t usec) {
         double part = (double) (usec - c->from) / (double) (c->until - c->from);
 
         return LEFT + WIDTH * (part < 0 ? 0 : part > 1 ? 1 : part);
 }
 
-static void include(Chart *c, json_int_t usec) {
+static void include(Chart *c, int64_t usec) {
         if (usec <= 0)
                 return;
         c->from = c->from == 0 || usec < c->from ? usec : c->from;
         c->until = usec > c->until ? usec : c->until;
 }
 
-static const char *const step_times[] = { "started_usec", "ended_usec", "undo_usec", "undone_usec" };
-
-static void find_range(Chart *c, const json_t *steps) {
-        json_t *step;
-        size_t i;
-
-        json_array_foreach ((json_t *) steps, i, step)
-                for (size_t t = 0; t < ELEMENTSOF(step_times); t++)
-                        include(c, json_get_integer(step, step_times[t], 0));
+static void find_range(Chart *c, const JobView *job) {
+        FOREACH_ITEM (step, job, steps) {
+                include(c, step->started_usec);
+                include(c, step->ended_usec);
+                include(c, step->undo_usec);
+                include(c, step->undone_usec);
+        }
         c->until = c->until > c->from ? c->until : c->from + 1;
 }
 
@@ -59,7 +57,7 @@ static void label(const Chart *c, const char *text) {
         fputs("</text>\n", c->f);
 }
 
-static void bar(const Chart *c, const char *class, json_int_t from, json_int_t until, const char *title) {
+static void bar(const Chart *c, const char *class, int64_t from, int64_t until, const char *title) {
         double x = x_of(c, from), w = x_of(c, until) - x;
         char span[32];
 
@@ -79,10 +77,10 @@ static const char *class_of(const char *state) {
         return "running";
 }
 
-static void draw_step(Chart *c, const json_t *step) {
-        json_int_t begun = json_get_integer(step, "started_usec", 0), ended = json_get_integer(step, "ended_usec", 0);
-        json_int_t undo = json_get_integer(step, "undo_usec", 0), undone = json_get_integer(step, "undone_usec", 0);
-        const char *name = json_get_string(step, "step") ?: "?", *class = class_of(json_get_string(step, "state"));
+static void draw_step(Chart *c, const JobStep *step) {
+        int64_t begun = step->started_usec, ended = step->ended_usec;
+        int64_t undo = step->undo_usec, undone = step->undone_usec;
+        const char *name = step->step ?: "?", *class = class_of(step->state);
 
         label(c, name);
         if (begun > 0)
@@ -96,7 +94,7 @@ static void draw_step(Chart *c, const json_t *step) {
                                : c->until,
                     name);
         else if (ended > 0)
-                bar(c, class, ended, ended, json_get_string(step, "why") ?: name);
+                bar(c, class, ended, ended, step->why ?: name);
         if (undo > 0)
                 bar(c, "undone", undo, undone > 0 ? undone : c->until, "undo");
         c->y += ROW;
@@ -104,17 +102,15 @@ static void draw_step(Chart *c, const json_t *step) {
 
 /* ---- by host ---- */
 
-static bool is_of(const json_t *line, const char *host) {
-        return streq(json_get_string(line, "host"), host);
+static bool is_of(const ReportLine *line, const char *host) {
+        return streq(line->host, host);
 }
 
-static char **find_timeline_hosts(const json_t *lines) {
+static char **find_timeline_hosts(const Report *report) {
         _cleanup_strv_ char **hosts = NULL;
-        json_t *line;
-        size_t i;
 
-        json_array_foreach ((json_t *) lines, i, line) {
-                const char *host = json_get_string(line, "host");
+        FOREACH_ITEM (line, report, lines) {
+                const char *host = line->host;
 
                 if (host && !strv_contains(hosts, host) && strv_length(hosts) < HOSTS_MAX &&
                     strv_append(&hosts, host) < 0)
@@ -123,49 +119,47 @@ static char **find_timeline_hosts(const json_t *lines) {
         return TAKE_PTR(hosts);
 }
 
-static void draw_host(Chart *c, const json_t *job, const json_t *lines, const char *host) {
-        _cleanup_free_ char *name = job_host(job, host);
-        json_t *line;
-        size_t i;
+static void draw_host(Chart *c, const Report *report, const char *host) {
+        _cleanup_free_ char *name = job_host(&report->job, host);
 
         label(c, name ?: host);
-        json_array_foreach ((json_t *) lines, i, line) {
-                json_int_t when = json_get_integer(line, "usec", 0), ended = when;
-                bool restart = is_of(line, host) && streq(json_get_string(line, "phase"), "restarting");
+        FOREACH_ITEM (line, report, lines) {
+                int64_t when = line->usec, ended = when;
+                bool restart = is_of(line, host) && streq(line->phase, "restarting");
 
                 if (!is_of(line, host))
                         continue;
                 if (restart)
-                        ended = report_restarted_at(lines, i, host) ?: c->until;
-                bar(c, restart ? "restart" : "event", when, ended, json_get_string(line, "message") ?: "");
+                        ended = report_restarted_at(report, line) ?: c->until;
+                bar(c, restart ? "restart" : "event", when, ended, line->message ?: "");
         }
         c->y += ROW;
 }
 
 /* ---- the learner ---- */
 
-static json_int_t lag_of_line(const json_t *line) {
-        json_int_t done = json_get_integer(line, "done", 0), total = json_get_integer(line, "total", 0);
+static int64_t lag_of_line(const ReportLine *line) {
+        const LineProgress *p = line->progress;
 
-        return streq(json_get_string(line, "what"), "entries") ? total > done ? total - done : 0 : -1;
+        if (!streq(line->what, "entries"))
+                return -1;
+        return p->total > p->done ? p->total - p->done : 0;
 }
 
 /* Each learner has a line of its own. */
-static void draw_lag_lines(Chart *c, const json_t *lines, json_int_t most) {
+static void draw_lag_lines(Chart *c, const Report *report, int64_t most) {
         const char *node = NULL;
         bool open = false;
-        json_t *line;
-        size_t i;
 
-        json_array_foreach ((json_t *) lines, i, line) {
+        FOREACH_ITEM (line, report, lines) {
                 if (lag_of_line(line) < 0)
                         continue;
-                if (!open || !streq(json_get_string(line, "node"), node))
+                if (!open || !streq(line->node, node))
                         fprintf(c->f, "%s<polyline stroke-linecap=\"round\" class=\"lag\" points=\"",
                                 open ? "\"/>\n" : "");
                 open = true;
-                node = json_get_string(line, "node");
-                fprintf(c->f, "%.1f,%.1f ", x_of(c, json_get_integer(line, "usec", 0)),
+                node = line->node;
+                fprintf(c->f, "%.1f,%.1f ", x_of(c, line->usec),
                         c->y + LAG_HEIGHT - 4 -
                                 (most > 0 ? (LAG_HEIGHT - 8) * (double) lag_of_line(line) / (double) most : 0));
         }
@@ -173,55 +167,44 @@ static void draw_lag_lines(Chart *c, const json_t *lines, json_int_t most) {
                 fputs("\"/>\n", c->f);
 }
 
-static void draw_lag(Chart *c, const json_t *lines) {
-        json_int_t most = -1;
-        json_t *line;
-        size_t i;
+static void draw_lag(Chart *c, const Report *report) {
+        int64_t most = -1;
 
-        json_array_foreach ((json_t *) lines, i, line)
+        FOREACH_ITEM (line, report, lines)
                 most = lag_of_line(line) > most ? lag_of_line(line) : most;
         if (most < 0)
                 return;
         label(c, "raft lag");
         fprintf(c->f, "<text class=\"note\" x=\"%.1f\" y=\"%.1f\">at most %lld entries</text>\n", LEFT - 8,
                 c->y + 2 * ROW - 8, (long long) most);
-        draw_lag_lines(c, lines, most);
+        draw_lag_lines(c, report, most);
         c->y += LAG_HEIGHT;
 }
 
 /* ---- all of it ---- */
 
-static void draw_gaps(Chart *c, const json_t *gaps) {
-        json_t *gap;
-        size_t i;
-
-        if (json_array_size(gaps) == 0)
+static void draw_gaps(Chart *c, const Report *report) {
+        if (report->n_gaps == 0)
                 return;
         label(c, "no writes");
-        json_array_foreach ((json_t *) gaps, i, gap)
-                bar(c, "gap", json_get_integer(gap, "from_usec", 0), json_get_integer(gap, "until_usec", 0),
-                    json_get_string(gap, "host") ?: "?");
+        FOREACH_ITEM (gap, report, gaps)
+                bar(c, "gap", gap->from_usec, gap->until_usec, gap->host ?: "?");
         c->y += ROW;
 }
 
-static const char *class_of_tolerance(json_int_t tolerance) {
+static const char *class_of_tolerance(int64_t tolerance) {
         if (tolerance < 0)
                 return "gap";
         return tolerance == 0 ? "exposed" : "tolerant";
 }
 
-static void draw_tolerance(Chart *c, const json_t *periods) {
-        json_t *period;
-        size_t i;
-
-        if (json_array_size(periods) == 0)
+static void draw_tolerance(Chart *c, const Report *report) {
+        if (report->n_tolerance == 0)
                 return;
         label(c, "fault tolerance");
-        json_array_foreach ((json_t *) periods, i, period) {
-                json_int_t from = json_get_integer(period, "from_usec", 0),
-                           until = json_get_integer(period, "until_usec", 0),
-                           tolerance = json_get_integer(period, "tolerance", 0),
-                           voters = json_get_integer(period, "voters", 0);
+        FOREACH_ITEM (period, report, tolerance) {
+                int64_t from = period->from_usec, until = period->until_usec, tolerance = period->tolerance,
+                        voters = period->voters;
                 char title[96];
 
                 (void) snprintf(title, sizeof(title), "voters: %lld; failures tolerated: %lld", (long long) voters,
@@ -280,28 +263,26 @@ static void write_legend(FILE *f, const char *picture) {
         fputs("</p>\n", f);
 }
 
-void report_svg(FILE *f, const json_t *data) {
-        const json_t *steps = json_object_get(json_object_get(data, "job"), "steps");
-        const json_t *lines = json_object_get(data, "lines");
-        _cleanup_strv_ char **hosts = find_timeline_hosts(lines);
+void report_svg(FILE *f, const Report *report) {
+        const JobView *job = &report->job;
+        _cleanup_strv_ char **hosts = find_timeline_hosts(report);
         _cleanup_free_ char *body = NULL;
-        size_t size, i;
-        json_t *step;
+        size_t size;
         Chart c = { .y = 24 };
 
-        if (json_array_size(steps) == 0)
+        if (job->n_steps == 0)
                 return;
-        find_range(&c, steps);
+        find_range(&c, job);
         c.f = open_memstream(&body, &size);
         if (!c.f)
                 return;
-        json_array_foreach ((json_t *) steps, i, step)
+        FOREACH_ITEM (step, job, steps)
                 draw_step(&c, step);
         STRV_FOREACH (host, hosts)
-                draw_host(&c, json_object_get(data, "job"), lines, *host);
-        draw_tolerance(&c, json_object_get(data, "tolerance"));
-        draw_gaps(&c, json_object_get(data, "gaps"));
-        draw_lag(&c, lines);
+                draw_host(&c, report, *host);
+        draw_tolerance(&c, report);
+        draw_gaps(&c, report);
+        draw_lag(&c, report);
         draw_axis(&c, 24);
         if (fclose(c.f) != 0)
                 return;

@@ -5,48 +5,48 @@
 #include "report.h"
 
 /* Returns the earlier of `next` and `usec`, where `usec` counts only if it lies after `now`. */
-static json_int_t next_change(json_int_t now, json_int_t next, json_int_t usec) {
+static int64_t next_change(int64_t now, int64_t next, int64_t usec) {
         return usec > now && usec < next ? usec : next;
 }
 
-static json_t *period_from(const json_t *job, json_int_t from, json_int_t end) {
-        json_int_t voters = 0, down = 0, until = end;
-        json_t *entry;
-        size_t i;
+static TolerancePeriod period_from(const JobView *job, int64_t from, int64_t end) {
+        int64_t voters = 0, down = 0, until = end;
 
-        json_array_foreach (json_object_get(job, "voters"), i, entry) {
-                json_int_t usec = json_get_integer(entry, "usec", 0);
+        FOREACH_ITEM (entry, job, voters) {
+                int64_t usec = (int64_t) entry->usec;
 
                 until = next_change(from, until, usec);
                 if (usec > from)
                         continue;
-                voters = json_get_integer(entry, "voters", 0);
-                down = json_get_integer(entry, "dead", 0);
+                voters = entry->voters;
+                down = entry->dead;
         }
-        json_array_foreach (json_object_get(job, "restarts"), i, entry) {
-                json_int_t stopped = json_get_integer(entry, "from_usec", 0),
-                           back = json_get_integer(entry, "until_usec", end);
+        FOREACH_ITEM (entry, job, restarts) {
+                int64_t stopped = (int64_t) entry->from_usec, back = (int64_t) entry->until_usec ?: end;
 
                 until = next_change(from, until, stopped);
                 until = next_change(from, until, back);
                 down += stopped <= from && from < back;
         }
-        return json_pack("{sI sI sI sI}", "from_usec", from, "until_usec", until, "voters", voters, "tolerance",
-                         voters - down - (voters / 2 + 1));
+        return (TolerancePeriod){ from, until, voters, .tolerance = voters - down - (voters / 2 + 1) };
 }
 
-json_t *report_tolerance(const json_t *data) {
-        const json_t *job = json_object_get(data, "job");
-        json_int_t from = json_get_integer(json_array_get(json_object_get(job, "voters"), 0), "usec", 0),
-                   end = json_get_integer(job, "ended_usec", 0) ?: (json_int_t) now_real();
-        _cleanup_json_ json_t *periods = json_array();
+int report_find_tolerance(Report *report) {
+        const JobView *job = &report->job;
+        int64_t from = job->n_voters > 0 ? (int64_t) job->voters->usec : 0;
+        int64_t end = (int64_t) (job->record.ended_usec ?: now_real());
+
+        /* A period begins with a member list, or at either end of a restart. */
+        report->n_tolerance = 0;
+        report->tolerance = pool_calloc(&report->pool, job->n_voters + 2 * job->n_restarts, sizeof(TolerancePeriod));
+        if (!report->tolerance)
+                return -ENOMEM;
 
         while (from > 0 && from < end) {
-                json_t *period = period_from(job, from, end);
+                TolerancePeriod period = period_from(job, from, end);
 
-                if (json_array_append_new(periods, period) < 0)
-                        return NULL;
-                from = json_get_integer(period, "until_usec", end);
+                report->tolerance[report->n_tolerance++] = period;
+                from = period.until_usec;
         }
-        return TAKE_PTR(periods);
+        return 0;
 }

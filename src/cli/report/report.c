@@ -2,6 +2,9 @@
 
 #include "report.h"
 
+#include <inttypes.h>
+
+#include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/job-text.h"
@@ -42,7 +45,7 @@ static void element(FILE *f, const char *tag, const char *text) {
         fprintf(f, "</%s>", tag);
 }
 
-static void write_time(FILE *f, json_int_t usec) {
+static void write_time(FILE *f, int64_t usec) {
         _cleanup_free_ char *text = time_to_string(usec > 0 ? (uint64_t) usec : 0, TIME_SHORT);
 
         element(f, "td", text);
@@ -61,11 +64,11 @@ static bool is_class(const char *state) {
         return state && strspn(state, "abcdefghijklmnopqrstuvwxyz-") == strlen(state);
 }
 
-static void write_job_section(FILE *f, const json_t *job) {
-        const char *state = json_get_string(job, "state");
+static void write_job_section(FILE *f, const JobView *job) {
+        const char *state = job->record.state;
 
         fputs("<h1>Job ", f);
-        html_escape(f, json_get_string(job, "job") ?: "?");
+        html_escape(f, job->record.order.job ?: "?");
         fprintf(f, " <span class=\"badge %s\">", is_class(state) ? state : "");
         html_escape(f, state ?: "?");
         fputs("</span></h1>\n<table>\n", f);
@@ -73,8 +76,7 @@ static void write_job_section(FILE *f, const json_t *job) {
         fputs("</table>\n", f);
 }
 
-static void write_span(FILE *f, const json_t *step, const char *from, const char *to) {
-        json_int_t begun = json_get_integer(step, from, 0), ended = json_get_integer(step, to, 0);
+static void write_span(FILE *f, int64_t begun, int64_t ended) {
         char span[32] = "";
 
         if (begun > 0 && ended >= begun)
@@ -82,69 +84,64 @@ static void write_span(FILE *f, const json_t *step, const char *from, const char
         fprintf(f, "<td class=\"n\">%s</td>", span);
 }
 
-static void write_host(FILE *f, const json_t *job, const char *address) {
+static void write_host(FILE *f, const JobView *job, const char *address) {
         _cleanup_free_ char *host = job_host(job, address);
 
         html_escape(f, host ?: address);
 }
 
-static void write_step(FILE *f, const json_t *job, const json_t *step) {
+static void write_step(FILE *f, const JobView *job, const JobStep *step) {
         const char *address;
         json_t *digest;
 
         fputs("<tr>", f);
-        element(f, "td", json_get_string(step, "step"));
-        element(f, "td", json_get_string(step, "state"));
-        write_time(f, json_get_integer(step, "started_usec", 0));
-        write_span(f, step, "started_usec", "ended_usec");
-        write_span(f, step, "undo_usec", "undone_usec");
+        element(f, "td", step->step);
+        element(f, "td", step->state);
+        write_time(f, step->started_usec);
+        write_span(f, step->started_usec, step->ended_usec);
+        write_span(f, step->undo_usec, step->undone_usec);
         fputs("<td>", f);
-        json_object_foreach (json_object_get(step, "hosts"), address, digest) {
+        json_object_foreach ((json_t *) step->hosts, address, digest) {
                 write_host(f, job, address);
                 fputs(" <code>", f);
                 html_escape(f, json_string_value(digest) ?: "");
                 fputs("</code><br>", f);
         }
-        html_escape(f, json_get_string(step, "why") ?: "");
+        html_escape(f, step->why ?: "");
         fputs("</td></tr>\n", f);
 }
 
-static void write_steps(FILE *f, const json_t *job) {
-        const json_t *backup = json_object_get(job, "backup");
-        json_t *step;
-        size_t i;
+static void write_steps(FILE *f, const JobView *job) {
+        const BackupNote *backup = job->backup;
 
-        if (json_array_size(json_object_get(job, "steps")) == 0)
+        if (job->n_steps == 0)
                 return;
         fputs("<h2>Steps</h2>\n<div class=\"wide\"><table "
               "class=\"steps\"><tr><th>Step<th>State<th>Started<th>Took<th>Undo<th>Hosts "
               "changed, "
               "SHA-256 before</tr>\n",
               f);
-        json_array_foreach (json_object_get(job, "steps"), i, step)
+        FOREACH_ITEM (step, job, steps)
                 write_step(f, job, step);
         fputs("</table></div>\n", f);
-        if (json_get_string(backup, "sha256")) {
+        if (backup && backup->sha256) {
                 fputs("<p>Backup of etcd's data: <code>", f);
-                html_escape(f, json_get_string(backup, "path") ?: "?");
-                fprintf(f, "</code>, revision %" JSON_INTEGER_FORMAT ", SHA-256 <code>",
-                        json_get_integer(backup, "revision", 0));
-                html_escape(f, json_get_string(backup, "sha256"));
+                html_escape(f, backup->path ?: "?");
+                fprintf(f, "</code>, revision %" PRId64 ", SHA-256 <code>", backup->revision);
+                html_escape(f, backup->sha256);
                 fputs("</code></p>\n", f);
         }
 }
 
-static void write_change(FILE *f, const json_t *change) {
-        const char *diff = json_get_string(change, "diff");
+static void write_change(FILE *f, const FileChange *change) {
+        const char *diff = change->diff;
         _cleanup_free_ char *title = job_change(change);
-        json_t *path;
-        size_t i;
 
         fputs("<p>", f);
         html_escape(f, title ?: "?");
-        json_array_foreach (json_object_get(change, "paths"), i, path) {
+        STRV_FOREACH (path, change->paths) {
                 fputs("<br><code>", f);
-                html_escape(f, json_string_value(path) ?: "?");
+                html_escape(f, *path);
                 fputs("</code>", f);
         }
         fputs("</p>\n", f);
@@ -160,71 +157,67 @@ static void write_change(FILE *f, const json_t *change) {
         fputs("</pre>\n", f);
 }
 
-static void write_changes_section(FILE *f, const json_t *job, const json_t *changes) {
+static void write_changes_section(FILE *f, const JobView *job, const json_t *changes) {
         const char *address;
-        json_t *list, *change;
-        size_t i;
+        json_t *list;
 
         if (!changes)
                 fputs("<p>Only root and operators can see which files were changed.</p>\n", f);
         json_object_foreach ((json_t *) changes, address, list) {
+                _cleanup_(file_changes_done) FileChanges files = {};
+
                 fputs("<h2>Files on ", f);
                 write_host(f, job, address);
                 fputs("</h2>\n", f);
-                json_array_foreach (list, i, change)
+                if (record_read_array(file_changes_type(), list, &files, NULL) < 0)
+                        continue;
+                FOREACH_ITEM (change, &files, items)
                         write_change(f, change);
         }
 }
 
-static void write_lines(FILE *f, const json_t *job, const json_t *lines) {
-        json_t *line;
-        size_t i;
-
+static void write_lines(FILE *f, const Report *report) {
         fputs("<h2>Journal</h2>\n", f);
-        if (json_array_size(lines) == 0)
+        if (report->n_lines == 0)
                 fputs("<p>The journal could not be read, or no longer has any lines of this job.</p>\n", f);
         fputs("<table class=\"log\">\n", f);
-        json_array_foreach ((json_t *) lines, i, line) {
-                json_int_t priority = json_get_integer(line, "priority", 6);
+        FOREACH_ITEM (line, report, lines) {
+                int priority = line->priority;
 
-                fprintf(f, "<tr class=\"p%d\">", priority >= 0 && priority <= 7 ? (int) priority : 6);
-                write_time(f, json_get_integer(line, "usec", 0));
+                fprintf(f, "<tr class=\"p%d\">", priority >= 0 && priority <= 7 ? priority : 6);
+                write_time(f, line->usec);
                 fputs("<td>", f);
-                write_host(f, job, json_get_string(line, "host") ?: "");
+                write_host(f, &report->job, line->host ?: "");
                 fputs("</td>", f);
-                element(f, "td", json_get_string(line, "message"));
+                element(f, "td", line->message);
                 fputs("</tr>\n", f);
         }
         fputs("</table>\n", f);
 }
 
-static void write_gaps(FILE *f, const json_t *gaps) {
-        json_int_t sum = 0;
+static void write_gaps(FILE *f, const Report *report) {
+        int64_t sum = 0;
         char span[32];
-        json_t *gap;
-        size_t i;
 
-        json_array_foreach ((json_t *) gaps, i, gap)
-                sum += json_get_integer(gap, "until_usec", 0) - json_get_integer(gap, "from_usec", 0);
+        FOREACH_ITEM (gap, report, gaps)
+                sum += gap->until_usec - gap->from_usec;
         span_to_string(sum > 0 ? (uint64_t) sum : 0, span);
         if (sum > 0)
                 fprintf(f,
                         "<p>The cluster took no writes while a voter that the quorum needed was restarted: at most %s, "
                         "in %zu part%s.</p>\n",
-                        span, json_array_size(gaps), json_array_size(gaps) == 1 ? "" : "s");
+                        span, report->n_gaps, report->n_gaps == 1 ? "" : "s");
         else
                 fputs("<p>No member that the quorum needed was restarted, and no gap in writes is known.</p>\n", f);
 }
 
-static void write_even_time(FILE *f, const json_t *periods) {
-        json_int_t sum = 0;
-        json_t *period;
+static void write_even_time(FILE *f, const Report *report) {
+        int64_t sum = 0;
         char span[32];
-        size_t i;
 
-        json_array_foreach ((json_t *) periods, i, period)
-                if (json_get_integer(period, "voters", 0) % 2 == 0)
-                        sum += json_get_integer(period, "until_usec", 0) - json_get_integer(period, "from_usec", 0);
+        FOREACH_ITEM (period, report, tolerance)
+                if (period->voters % 2 == 0)
+                        sum += period->until_usec - period->from_usec;
         if (sum <= 0)
                 return;
 
@@ -232,8 +225,8 @@ static void write_even_time(FILE *f, const json_t *periods) {
         fprintf(f, "<p>During the job the cluster had an even number of voters for %s.</p>\n", span);
 }
 
-char *report_html(const json_t *data) {
-        const json_t *job = json_object_get(data, "job");
+char *report_html(const Report *report) {
+        const JobView *job = &report->job;
         char *text = NULL;
         size_t size;
         FILE *f = open_memstream(&text, &size);
@@ -242,15 +235,15 @@ char *report_html(const json_t *data) {
                 return NULL;
         fputs(head, f);
         fputs("<title>dhetcd job ", f);
-        html_escape(f, json_get_string(job, "job") ?: "?");
+        html_escape(f, job->record.order.job ?: "?");
         fputs("</title>\n</head>\n<body>\n", f);
         write_job_section(f, job);
-        report_svg(f, data);
-        write_gaps(f, json_object_get(data, "gaps"));
-        write_even_time(f, json_object_get(data, "tolerance"));
+        report_svg(f, report);
+        write_gaps(f, report);
+        write_even_time(f, report);
         write_steps(f, job);
-        write_changes_section(f, job, json_object_get(data, "changes"));
-        write_lines(f, job, json_object_get(data, "lines"));
+        write_changes_section(f, job, report->changes);
+        write_lines(f, report);
         fputs("<footer><p>Written by dhetcd " DHETCD_VERSION ".</p></footer>\n</body>\n</html>\n", f);
         if (fclose(f) != 0) {
                 free(text);

@@ -18,35 +18,46 @@ static const Column columns[] = {
         { "PATH", "path" },
 };
 
-static int list_snapshot(const json_t *job, json_t *snapshot, json_t *list) {
-        if (json_object_set(snapshot, "job", json_object_get(job, "job")) < 0 ||
-            json_object_set(snapshot, "kind", json_object_get(job, "kind")) < 0 ||
-            json_array_append(list, snapshot) < 0)
+typedef struct BackupRow {
+        BackupNote backup;
+        const char *job, *kind;
+} BackupRow;
+DECLARE_RECORD_PART(BackupRow, backup_row);
+
+/* clang-format off */
+DEFINE_RECORD(BackupRow, backup_row,
+        FIELD_RECORD(backup, backup_note, .flat = true),
+        FIELD(job),
+        FIELD(kind));
+/* clang-format on */
+
+static int list_snapshot(const JobView *job, const BackupNote *backup, json_t *list) {
+        const BackupRow row = { *backup, job->record.order.job, job->record.order.kind };
+
+        if (json_array_append_new(list, record_write(backup_row_type(), &row)) < 0)
                 return client_fail(-ENOMEM);
         return EXIT_DONE;
 }
 
 /* The snapshot of one job, if it has one; a job of 0.1.0 has one for each node. */
 static int read_snapshot(sd_bus *bus, const char *id, json_t *list) {
-        _cleanup_json_ json_t *job = NULL;
-        json_t *snapshot;
-        size_t i;
-        int k = client_get_job(bus, id, &job);
+        _cleanup_(job_view_done) JobView job = {};
+        int k;
 
+        k = client_get_job(bus, id, &job, NULL);
         if (k != EXIT_DONE)
                 return k;
-        snapshot = json_object_get(job, "backup");
-        if (!json_is_object(snapshot) && json_get_string(job, "unreadable")) {
+
+        if (!job.backup && job.unreadable) {
                 fprintf(stderr, "dhetcd: Could not find out whether job %s has a backup: ", id);
-                print_clean(stderr, json_get_string(job, "unreadable"));
+                print_clean(stderr, job.unreadable);
                 fputc('\n', stderr);
         }
-        if (!json_is_object(snapshot))
-                return EXIT_DONE;
-        if (!json_object_get(job, "backups"))
-                return list_snapshot(job, snapshot, list);
-        json_array_foreach (json_object_get(job, "backups"), i, snapshot) {
-                k = list_snapshot(job, snapshot, list);
+        if (job.backup && !job.backups)
+                return list_snapshot(&job, job.backup, list);
+
+        FOREACH_ITEM (backup, &job, backups) {
+                k = list_snapshot(&job, backup, list);
                 if (k != EXIT_DONE)
                         return k;
         }
@@ -54,16 +65,20 @@ static int read_snapshot(sd_bus *bus, const char *id, json_t *list) {
 }
 
 static int list_snapshots(sd_bus *bus) {
-        _cleanup_json_ json_t *jobs = NULL, *list = json_array();
-        json_t *job;
-        size_t i;
-        int k = client_list_jobs(bus, &jobs);
+        _cleanup_(job_list_done) JobList jobs = {};
+        _cleanup_json_ json_t *list = json_array();
+        int k;
 
-        json_array_foreach (jobs, i, job)
-                if (k == EXIT_DONE)
-                        k = read_snapshot(bus, json_get_string(job, "job"), list);
+        k = client_list_jobs(bus, &jobs, NULL);
         if (k != EXIT_DONE)
                 return k;
+
+        FOREACH_ITEM (job, &jobs, items) {
+                k = read_snapshot(bus, job->job, list);
+                if (k != EXIT_DONE)
+                        return k;
+        }
+
         pager_open();
         if (args.json != JSON_OFF)
                 return print_json(list);

@@ -33,23 +33,35 @@ static int call_manager(const char *method, const char *argument, json_t **ret) 
         return k == EXIT_DONE ? client_ask(bus, method, argument, ret) : k;
 }
 
-/* The first job whose `key` is `value`; NULL where there is none. */
-static int find_job(const char *key, const char *value, json_t **ret) {
-        _cleanup_json_ json_t *jobs = NULL;
-        int k = call_manager("ListJobs", NULL, &jobs);
+/* Finds the job with this ID, or without an ID the first that runs. *ret points into `jobs`, or is NULL. */
+static int find_job(const char *id, JobList *jobs, const JobEntry **ret) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        int k;
 
-        *ret = json_incref(json_find(jobs, key, value));
-        return k;
+        *ret = NULL;
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+        k = client_list_jobs(bus, jobs, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        FOREACH_ITEM (job, jobs, items)
+                if (id ? streq(job->job, id) : streq(job->state, "running")) {
+                        *ret = job;
+                        break;
+                }
+        return EXIT_DONE;
 }
 
-static int print_canceled(const char *id, const json_t *job) {
+static int print_canceled(const char *id, const JobEntry *job) {
         if (args.json != JSON_OFF)
                 return print_json_string("job", id);
         if (args.quiet)
                 return EXIT_DONE;
-        if (state_exit_code(json_get_string(job, "state")) >= 0) {
-                printf("Job %s is %s: ", id, json_get_string(job, "state"));
-                print_clean(stdout, json_get_string(job, "text"));
+        if (job && state_exit_code(job->state) >= 0) {
+                printf("Job %s is %s: ", id, job->state);
+                print_clean(stdout, job->text);
                 putchar('\n');
         } else
                 printf("Job %s is being canceled. It is rolled back, or completed if it has passed its point of no "
@@ -59,11 +71,12 @@ static int print_canceled(const char *id, const json_t *job) {
 }
 
 int verb_cancel(int argc, char **argv) {
-        _cleanup_json_ json_t *job = NULL;
+        _cleanup_(job_list_done) JobList jobs = {};
+        const JobEntry *job = NULL;
         int k = call_with_job("CancelJob", argv[1], "");
 
         if (k == EXIT_DONE)
-                k = find_job("job", argv[1], &job);
+                k = find_job(argv[1], &jobs, &job);
         return k == EXIT_DONE ? print_canceled(argv[1], job) : k;
 }
 
@@ -75,12 +88,13 @@ static int print_requested(const char *job) {
 /* Here a job that was rolled back is what was requested. */
 int verb_rollback(int argc, char **argv) {
         _cleanup_free_ char *nodes = NULL, *what = NULL;
-        _cleanup_json_ json_t *job = NULL;
+        _cleanup_(job_list_done) JobList jobs = {};
+        const JobEntry *job = NULL;
         uint64_t since = now_real();
-        int k = find_job("job", argv[1], &job);
+        int k = find_job(argv[1], &jobs, &job);
 
         if (k == EXIT_DONE && job) {
-                nodes = json_join(json_object_get(job, "nodes"), ", ");
+                nodes = strv_join(job->nodes, ", ");
                 what = format("%s will be removed from the etcd cluster again, and every host gets back the files that "
                               "it had before job %s.",
                               nodes ?: "Its nodes", argv[1]);
@@ -97,19 +111,20 @@ int verb_rollback(int argc, char **argv) {
 }
 
 int verb_watch(int argc, char **argv) {
-        _cleanup_json_ json_t *running = NULL;
+        _cleanup_(job_list_done) JobList jobs = {};
+        const JobEntry *running = NULL;
         int k;
 
         if (argc > 1)
                 return follow_job(argv[1], 0, FOLLOW_WATCH);
-        k = find_job("state", "running", &running);
+        k = find_job(NULL, &jobs, &running);
         if (k != EXIT_DONE)
                 return k;
         if (!running) {
                 fprintf(stderr, "No job is running. See \"dhetcd list\" for finished jobs.\n");
                 return args.json != JSON_OFF ? print_json(json_null()) : EXIT_DONE;
         }
-        return follow_job(json_get_string(running, "job"), 0, FOLLOW_WATCH);
+        return follow_job(running->job, 0, FOLLOW_WATCH);
 }
 
 #define RECOVER_TRIES 10U

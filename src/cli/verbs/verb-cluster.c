@@ -20,54 +20,48 @@ static const Column columns[] = {
         { "HEALTH", "health", .colour = COLOUR_RED },
 };
 
-static void print_causes(const json_t *members) {
-        json_t *row;
-        size_t i;
+static void print_causes(const ClusterStatus *cluster) {
+        FOREACH_ITEM (row, cluster, members) {
+                const char *error = row->error;
 
-        json_array_foreach ((json_t *) members, i, row) {
-                const char *error = json_get_string(row, "error");
-
-                if (!error || json_is_true(json_object_get(row, "answers"))) /* an alarm is explained below */
+                if (!error || row->answers) /* an alarm is explained below */
                         continue;
-                printf("%s: ", json_get_string(row, "name") ?: json_get_string(row, "endpoint") ?: "?");
+                printf("%s: ", row->name ?: row->endpoint ?: "?");
                 print_clean(stdout, error);
                 putchar('\n');
         }
 }
 
-/* An older dhetcdd gives no fault tolerance. */
-static bool some_are_apart(const json_t *cluster) {
-        json_int_t spare = json_get_integer(cluster, "working_voters", 0) - json_get_integer(cluster, "quorum", 0);
-
-        return json_get_integer(cluster, "fault_tolerance", spare) < spare;
+static int64_t spare_voters(const ClusterStatus *cluster) {
+        return (int64_t) cluster->working_voters - cluster->quorum;
 }
 
-static void print_foreign_endpoints(const json_t *cluster) {
-        json_t *url;
-        size_t i;
+static int64_t fault_tolerance(const ClusterStatus *cluster) {
+        return cluster->fault_tolerance == FAULT_TOLERANCE_UNKNOWN ? spare_voters(cluster) : cluster->fault_tolerance;
+}
 
-        json_array_foreach (json_object_get(cluster, "foreign_endpoints"), i, url) {
-                print_clean(stdout, json_string_value(url) ?: "?");
+static bool some_are_apart(const ClusterStatus *cluster) {
+        return fault_tolerance(cluster) < spare_voters(cluster);
+}
+
+static void print_foreign_endpoints(const ClusterStatus *cluster) {
+        STRV_FOREACH (url, cluster->foreign_endpoints) {
+                print_clean(stdout, *url);
                 puts(", an endpoint of the root client, answers for another cluster; see \"dhetcd doctor\".");
         }
 }
 
-static void print_cluster_summary(const json_t *cluster) {
-        json_int_t voters = json_get_integer(cluster, "voters", 0);
-        json_int_t healthy = json_get_integer(cluster, "healthy_voters", 0);
-        json_int_t working = json_get_integer(cluster, "working_voters", 0);
-        json_int_t quorum = json_get_integer(cluster, "quorum", 0);
-        json_int_t tolerance = json_get_integer(cluster, "fault_tolerance", working - quorum);
+static void print_cluster_summary(const ClusterStatus *cluster) {
+        int64_t tolerance = fault_tolerance(cluster);
 
-        printf("%lld of %lld voters healthy, quorum %lld: ", (long long) healthy, (long long) voters,
-               (long long) quorum);
-        if (json_is_true(json_object_get(cluster, "lost")))
+        printf("%u of %u voters healthy, quorum %u: ", cluster->healthy_voters, cluster->voters, cluster->quorum);
+        if (cluster->lost)
                 puts("it is LOST; nothing can be written. Start the members that do not answer. If they are "
                      "permanently lost, see \"dhetcd rescue\".");
-        else if (streq(json_get_string(cluster, "list"), "none"))
+        else if (streq(cluster->list, "none"))
                 puts("no endpoint returns the member list. Start etcd on the members (systemctl start dh-etcd), and "
                      "check the endpoints of the root client.");
-        else if (!streq(json_get_string(cluster, "list"), "quorum"))
+        else if (!streq(cluster->list, "quorum"))
                 puts("a majority answers, but does not agree on a leader, or refuses this host. Check again in a few "
                      "seconds, then run \"dhetcd doctor\".");
         else if (tolerance <= 0)
@@ -77,60 +71,68 @@ static void print_cluster_summary(const json_t *cluster) {
         if (some_are_apart(cluster))
                 puts("Some members are not connected to each other; see \"dhetcd doctor\".");
         print_foreign_endpoints(cluster);
-        if (json_get_string(cluster, "alarms")) {
-                print_clean(stdout, json_get_string(cluster, "alarms_explained") ?: json_get_string(cluster, "alarms"));
+        if (cluster->alarms) {
+                print_clean(stdout, cluster->alarms_explained ?: cluster->alarms);
                 puts(".");
         }
-        if (!streq(json_get_string(cluster, "list"), "quorum"))
-                printf("The member list is %s.\n", streq(json_get_string(cluster, "list"), "none")
+        if (!streq(cluster->list, "quorum"))
+                printf("The member list is %s.\n", streq(cluster->list, "none")
                                                            ? "unknown; these are the members named in this host's files"
                                                            : "from a single member, and may be outdated");
 }
 
-bool cluster_is_healthy(const json_t *cluster) {
-        json_t *row;
-        size_t i;
-
-        if (!streq(json_get_string(cluster, "list"), "quorum") || json_get_string(cluster, "alarms"))
+bool cluster_is_healthy(const ClusterStatus *cluster) {
+        if (!streq(cluster->list, "quorum") || cluster->alarms)
                 return false;
-        if (some_are_apart(cluster) || json_array_size(json_object_get(cluster, "foreign_endpoints")) > 0)
+        if (some_are_apart(cluster) || strv_length(cluster->foreign_endpoints) > 0)
                 return false;
-        json_array_foreach (json_object_get(cluster, "members"), i, row)
-                if (!streq(json_get_string(row, "health"), "healthy"))
+        FOREACH_ITEM (row, cluster, members)
+                if (!streq(row->health, "healthy"))
                         return false;
         return true;
 }
 
-int cluster_print(const json_t *cluster) {
-        const json_t *members = json_object_get(cluster, "members");
-        int k = table_show(columns, ELEMENTSOF(columns), members);
+int cluster_print(const ClusterStatus *cluster) {
+        _cleanup_json_ json_t *rows = json_array();
+        int k;
 
+        FOREACH_ITEM (member, cluster, members) {
+                MemberStatus row = *member;
+
+                if (!row.answers)
+                        row.figures = NULL;
+                if (json_array_append_new(rows, record_write(member_status_type(), &row)) < 0)
+                        return client_fail(-ENOMEM);
+        }
+
+        k = table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
-        print_causes(members);
+        print_causes(cluster);
         print_cluster_summary(cluster);
         return k;
 }
 
 int verb_cluster(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *v = NULL;
-        const json_t *cluster;
+        _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
+        json_t *json;
         int k;
 
         password_agent_open();
         k = client_open(&bus);
-        if (k == EXIT_DONE)
-                k = client_ask(bus, "Probe", NULL, &v);
         if (k != EXIT_DONE)
                 return k;
-        if (json_get_string(v, "error")) {
-                fputs("dhetcd: ", stderr);
-                print_clean(stderr, json_get_string(v, "error"));
-                fputc('\n', stderr);
-                return EXIT_FAILED;
-        }
-        cluster = json_object_get(v, "cluster");
+        k = client_ask_record(bus, "Probe", NULL, cluster_answer_type(), &answer, &json);
+        if (k != EXIT_DONE)
+                return k;
+
         pager_open();
-        k = args.json != JSON_OFF ? print_json(cluster) : cluster_print(cluster);
-        return k != EXIT_DONE || cluster_is_healthy(cluster) ? k : EXIT_FAILED;
+        if (args.json != JSON_OFF)
+                k = print_json(json_object_get(json, "cluster"));
+        else
+                k = cluster_print(answer.cluster);
+        if (k != EXIT_DONE)
+                return k;
+
+        return cluster_is_healthy(answer.cluster) ? EXIT_DONE : EXIT_FAILED;
 }

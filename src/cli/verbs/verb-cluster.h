@@ -2,7 +2,8 @@
 #pragma once
 
 #include "cli/cli.h"
+#include "protocol/probe.h"
 
-/* Prints the "cluster" member of the answer to Probe. Returns an exit code. */
-int cluster_print(const json_t *cluster);
-bool cluster_is_healthy(const json_t *cluster);
+/* Prints the table of members, and a summary. Returns an exit code. */
+int cluster_print(const ClusterStatus *cluster);
+bool cluster_is_healthy(const ClusterStatus *cluster);

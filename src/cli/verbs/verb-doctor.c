@@ -2,13 +2,14 @@
 
 /* dhetcd doctor: what is wrong with the cluster and its hosts, and the command that fixes it. */
 
+#include <inttypes.h>
+
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
-#include <inttypes.h>
-
 #include "cli/table.h"
+#include "protocol/probe.h"
 
 static const Column columns[] = {
         { "SEVERITY", "severity" },
@@ -17,8 +18,8 @@ static const Column columns[] = {
         { "CAUSE", "cause", .spare = true },
 };
 
-static bool is_note(const json_t *finding) {
-        return streq(json_get_string(finding, "severity"), "note");
+static bool is_note(const FindingRecord *finding) {
+        return streq(finding->severity, "note");
 }
 
 static void print_prefixed(const char *before, const char *text) {
@@ -27,46 +28,40 @@ static void print_prefixed(const char *before, const char *text) {
         putchar('\n');
 }
 
-static void print_finding_details(const json_t *findings) {
-        json_t *f;
-        size_t i;
+static void print_finding_details(const DoctorAnswer *answer) {
+        FOREACH_ITEM (f, answer, findings) {
+                const char *host = f->host, *where = f->where;
 
-        json_array_foreach ((json_t *) findings, i, f) {
-                const char *host = json_get_string(f, "host"), *where = json_get_string(f, "where");
-
-                printf("\n%s%s%s%s%s: ",
-                       colour_on(STDOUT_FILENO, word_colour(json_get_string(f, "severity"), COLOUR_NONE)),
-                       json_get_string(f, "id") ?: "?", colour_off(STDOUT_FILENO), host ? " on " : "", host ?: "");
-                print_prefixed("", json_get_string(f, "cause") ?: "?");
-                print_prefixed("  seen: ", json_get_string(f, "evidence") ?: "?");
-                if (json_get_string(f, "command")) {
+                printf("\n%s%s%s%s%s: ", colour_on(STDOUT_FILENO, word_colour(f->severity, COLOUR_NONE)), f->id ?: "?",
+                       colour_off(STDOUT_FILENO), host ? " on " : "", host ?: "");
+                print_prefixed("", f->cause ?: "?");
+                print_prefixed("  seen: ", f->evidence ?: "?");
+                if (f->command) {
                         printf("  fix%s%s", where ? " on " : "", where ?: "");
-                        print_prefixed(": ", json_get_string(f, "command"));
+                        print_prefixed(": ", f->command);
                 }
         }
 }
 
-static size_t count(const json_t *findings, bool fixable) {
-        size_t i, n = 0;
-        json_t *f;
+static size_t count(const DoctorAnswer *answer, bool fixable) {
+        size_t n = 0;
 
-        json_array_foreach ((json_t *) findings, i, f)
-                n += fixable ? json_is_true(json_object_get(f, "fixable")) : !is_note(f);
+        FOREACH_ITEM (f, answer, findings)
+                n += fixable ? f->fixable : !is_note(f);
         return n;
 }
 
-static size_t count_unchecked(const json_t *findings) {
-        size_t i, n = 0;
-        json_t *f;
+static size_t count_unchecked(const DoctorAnswer *answer) {
+        size_t n = 0;
 
-        json_array_foreach (findings, i, f)
-                n += streq(json_get_string(f, "id"), "not-checked");
+        FOREACH_ITEM (f, answer, findings)
+                n += streq(f->id, "not-checked");
         return n;
 }
 
-static void print_findings_summary(const json_t *findings) {
-        size_t unchecked = count_unchecked(findings), n = count(findings, false) - unchecked;
-        size_t fixable = count(findings, true);
+static void print_findings_summary(const DoctorAnswer *answer) {
+        size_t unchecked = count_unchecked(answer), n = count(answer, false) - unchecked;
+        size_t fixable = count(answer, true);
 
         if (n == 0 && unchecked == 0)
                 puts("Nothing is wrong.");
@@ -79,22 +74,29 @@ static void print_findings_summary(const json_t *findings) {
                        fixable);
 }
 
-static int print_findings(const json_t *findings) {
-        bool any = json_array_size(findings) > 0;
-        int k = any ? table_show(columns, ELEMENTSOF(columns), findings) : EXIT_DONE;
+static int print_findings(const DoctorAnswer *answer) {
+        bool any = answer->n_findings > 0;
+        _cleanup_json_ json_t *rows = json_array();
+        int k = EXIT_DONE;
 
-        print_finding_details(findings);
+        FOREACH_ITEM (f, answer, findings)
+                if (json_array_append_new(rows, finding_record_write(f)) < 0)
+                        return client_fail(-ENOMEM);
+        if (any)
+                k = table_show(columns, ELEMENTSOF(columns), rows);
+
+        print_finding_details(answer);
         if (any)
                 putchar('\n');
-        print_findings_summary(findings);
+        print_findings_summary(answer);
         return k;
 }
 
-static void print_backup_age(const json_t *backup) {
-        uint64_t made = (uint64_t) json_get_integer(backup, "usec", 0), now = now_real();
+static void print_backup_age(const NewestBackup *backup) {
+        uint64_t made = backup ? backup->usec : 0, now = now_real();
         uint64_t minutes = now > made ? (now - made) / (60 * USEC_PER_SEC) : 0;
 
-        if (!backup || args.json != JSON_OFF || !args.legend) /* an older dhetcdd does not say */
+        if (args.json != JSON_OFF || !args.legend)
                 return;
         if (made == 0) {
                 puts("No examined host has a backup; create one: dhetcd backup");
@@ -102,62 +104,69 @@ static void print_backup_age(const json_t *backup) {
         }
 
         printf("The last good backup is %" PRIu64 " h %" PRIu64 " min old%s: job ", minutes / 60, minutes % 60,
-               json_is_true(json_object_get(backup, "verified")) ? ", and verified" : "");
-        print_clean(stdout, json_get_string(backup, "job") ?: "?");
-        print_prefixed(" on ", json_get_string(backup, "host") ?: "?");
+               backup->verified ? ", and verified" : "");
+        print_clean(stdout, backup->job ?: "?");
+        print_prefixed(" on ", backup->host ?: "?");
 }
 
-static int request_findings(sd_bus *bus, json_t **ret) {
-        int k = client_ask(bus, "Examine", NULL, ret);
-
-        if (k == EXIT_DONE && !json_is_array(json_object_get(*ret, "findings"))) {
-                fputs("dhetcd: ", stderr);
-                print_clean(stderr, json_get_string(*ret, "error")
-                                            ?: "the daemon's answer is invalid: it has no list of findings");
-                fputc('\n', stderr);
-                k = EXIT_FAILED;
-        }
-        return k;
+static int request_findings(sd_bus *bus, DoctorAnswer *ret, json_t **ret_json) {
+        return client_ask_record(bus, "Examine", NULL, doctor_answer_type(), ret, ret_json);
 }
 
-static int show_findings(const json_t *findings) {
-        int k = args.json != JSON_OFF ? print_json(findings) : print_findings(findings);
-
-        return k == EXIT_DONE && count(findings, false) > 0 ? EXIT_FOUND : k;
-}
-
-/* What is found first, then the job, then what is left; the job's end where it is a bad one. */
-static int fix(sd_bus *bus, const json_t *findings) {
-        _cleanup_json_ json_t *after = NULL;
+static int show_findings(const DoctorAnswer *answer, const json_t *json) {
         int k;
 
-        if (count(findings, true) == 0)
-                return show_findings(findings);
+        if (args.json != JSON_OFF)
+                k = print_json(json_object_get(json, "findings"));
+        else
+                k = print_findings(answer);
+        if (k != EXIT_DONE)
+                return k;
+
+        return count(answer, false) > 0 ? EXIT_FOUND : EXIT_DONE;
+}
+
+/* Shows the findings, runs the job, and shows what is left. A job that does not succeed decides the exit code. */
+static int fix(sd_bus *bus, const DoctorAnswer *before) {
+        _cleanup_(doctor_answer_done) DoctorAnswer after = {};
+        json_t *json;
+        int k;
+
         if (args.json == JSON_OFF && !args.quiet)
-                (void) print_findings(findings);
+                (void) print_findings(before);
+
         k = start_job(bus, "repair", NULL);
         if (k != EXIT_DONE || args.json != JSON_OFF || !args.block)
                 return k;
-        k = request_findings(bus, &after);
-        return k == EXIT_DONE ? show_findings(json_object_get(after, "findings")) : k;
+
+        k = request_findings(bus, &after, &json);
+        if (k != EXIT_DONE)
+                return k;
+
+        return show_findings(&after, json);
 }
 
 int verb_doctor(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *v = NULL;
-        const json_t *findings;
+        _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
+        json_t *json;
         int k;
 
         password_agent_open();
         k = client_open(&bus);
-        if (k == EXIT_DONE)
-                k = request_findings(bus, &v);
         if (k != EXIT_DONE)
                 return k;
-        findings = json_object_get(v, "findings");
+        k = request_findings(bus, &answer, &json);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (args.fix && count(&answer, true) > 0)
+                return fix(bus, &answer);
         if (args.fix)
-                return fix(bus, findings);
+                return show_findings(&answer, json);
+
         pager_open();
-        print_backup_age(json_object_get(v, "backup"));
-        return show_findings(findings);
+        if (json_object_get(json, "backup")) /* dhetcdd 1.0.0 does not look for backups */
+                print_backup_age(answer.backup);
+        return show_findings(&answer, json);
 }

@@ -20,28 +20,32 @@ static const Column columns[] = {
 
 /* What is still to come, below the jobs. */
 static int print_schedules_section(sd_bus *bus) {
-        _cleanup_json_ json_t *schedules = NULL;
-        int k = args.legend ? schedules_read(bus, &schedules) : EXIT_DONE;
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
+        int k = args.legend ? schedules_read(bus, &schedules, NULL) : EXIT_DONE;
 
-        if (k != EXIT_DONE || json_array_size(schedules) == 0)
+        if (k != EXIT_DONE || schedules.n_items == 0)
                 return k;
         printf("\n");
-        return schedules_print(schedules);
+        return schedules_print(&schedules);
 }
 
-static int print_jobs(json_t *jobs) {
-        size_t i, n = json_array_size(jobs);
-        json_t *job;
+static json_t *job_to_row(const JobEntry *job) {
+        return json_pack("{ss ss ss? so sI so ss?}", "job", job->job, "state", job->state, "kind", job->kind, "place",
+                         job->position > 0 ? json_integer(job->position) : json_null(), "when",
+                         (json_int_t) (job->ended_usec ?: job->queued_usec), "nodes", json_from_strv(job->nodes),
+                         "text", job->text);
+}
+
+static int print_jobs(const JobList *jobs) {
+        _cleanup_json_ json_t *rows = json_array();
+        size_t n = jobs->n_items;
         int k;
 
-        json_array_foreach (jobs, i, job) {
-                bool ended = json_get_integer(job, "ended_usec", 0) > 0;
+        FOREACH_ITEM (job, jobs, items)
+                if (json_array_append_new(rows, job_to_row(job)) < 0)
+                        return client_fail(-ENOMEM);
 
-                (void) json_object_set(job, "when", json_object_get(job, ended ? "ended_usec" : "queued_usec"));
-                if (json_get_integer(job, "position", 0) > 0)
-                        (void) json_object_set(job, "place", json_object_get(job, "position"));
-        }
-        k = table_show(columns, ELEMENTSOF(columns), jobs);
+        k = table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend)
                 printf("\n%zu job%s.%s\n", n, n == 1 ? "" : "s", n > 0 ? " For details: dhetcd show JOB" : "");
         return k;
@@ -49,17 +53,19 @@ static int print_jobs(json_t *jobs) {
 
 int verb_list(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *jobs = NULL;
+        _cleanup_(job_list_done) JobList jobs = {};
+        json_t *json;
         int k;
 
         k = client_open(&bus);
-        if (k == EXIT_DONE)
-                k = client_list_jobs(bus, &jobs);
+        if (k != EXIT_DONE)
+                return k;
+        k = client_list_jobs(bus, &jobs, &json);
         if (k != EXIT_DONE)
                 return k;
         pager_open();
         if (args.json != JSON_OFF)
-                return print_json(jobs);
-        k = print_jobs(jobs);
+                return print_json(json);
+        k = print_jobs(&jobs);
         return k == EXIT_DONE ? print_schedules_section(bus) : k;
 }

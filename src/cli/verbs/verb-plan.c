@@ -24,36 +24,38 @@ static const Column columns[] = {
 };
 
 /* How many hosts there are at most in one step. */
-static size_t count_hosts(const json_t *steps) {
-        size_t most = 0, i;
-        json_t *s;
+static size_t count_hosts(const Forecast *forecast) {
+        size_t most = 0;
 
-        json_array_foreach ((json_t *) steps, i, s)
-                if (json_array_size(json_object_get(s, "hosts")) > most)
-                        most = json_array_size(json_object_get(s, "hosts"));
+        FOREACH_ITEM (s, forecast, steps)
+                if (strv_length(s->hosts) > most)
+                        most = strv_length(s->hosts);
         return most;
 }
 
-/* "10.0.0.1", "3 members", "perhaps 3", "all": as short as that for the columns after it. */
-static json_t *step_to_row(const json_t *s, size_t n_hosts) {
-        json_t *hosts = json_object_get(s, "hosts"), *restarts = json_object_get(s, "restarts");
-        json_int_t down = json_get_integer(s, "outage_seconds", 0);
-        bool perhaps = json_is_true(json_object_get(s, "perhaps"));
-        size_t n = json_array_size(restarts);
+/* "10.0.0.1", "3 members", "perhaps 3": as short as that for the columns after it. */
+static json_t *restarts_to_cell(const ForecastStep *s) {
+        size_t n = strv_length(s->restarts);
 
-        return json_pack(
-                "{sO sO so so so so}", "index", json_object_get(s, "index"), "step", json_object_get(s, "step"), "time",
-                json_is_true(json_object_get(s, "skipped"))
-                        ? json_string("skipped")
-                        : json_sprintf("%llds", (long long) json_get_integer(s, "seconds", 0)),
-                "outage",
-                down > 0 ? json_sprintf("%s%llds", perhaps ? "0.." : "", (long long) down) : json_string("none"),
-                "restarts",
-                n == 0    ? json_string("none")
-                : perhaps ? json_sprintf("perhaps %zu", n)
-                : n == 1  ? json_incref(restarts)
-                          : json_sprintf("%zu members", n),
-                "hosts", json_array_size(hosts) == n_hosts ? json_string("all") : json_incref(hosts));
+        if (n == 0)
+                return json_string("none");
+        if (s->perhaps)
+                return json_sprintf("perhaps %zu", n);
+        return n == 1 ? json_string(s->restarts[0]) : json_sprintf("%zu members", n);
+}
+
+static json_t *outage_to_cell(const ForecastStep *s) {
+        if (s->outage_seconds == 0)
+                return json_string("none");
+        return json_sprintf("%s%us", s->perhaps ? "0.." : "", s->outage_seconds);
+}
+
+static json_t *step_to_row(const ForecastStep *s, size_t n_hosts) {
+        json_t *time = s->skipped ? json_string("skipped") : json_sprintf("%us", s->seconds);
+        json_t *hosts = strv_length(s->hosts) == n_hosts ? json_string("all") : json_from_strv(s->hosts);
+
+        return json_pack("{sI ss? so so so so}", "index", (json_int_t) s->index, "step", s->step, "time", time,
+                         "outage", outage_to_cell(s), "restarts", restarts_to_cell(s), "hosts", hosts);
 }
 
 /* Text is wrapped at words. */
@@ -80,18 +82,14 @@ static void print_wrapped(const char *label, const char *text) {
 }
 
 /* What is done for each node is shown for the first. */
-static void print_step_details(const json_t *steps, const char *first_node) {
-        size_t i;
-        json_t *s;
-
-        json_array_foreach ((json_t *) steps, i, s) {
-                const char *why = json_get_string(s, "why"), *rollback = json_get_string(s, "rollback"),
-                           *node = json_get_string(s, "node");
+static void print_step_details(const Forecast *forecast, const char *first_node) {
+        FOREACH_ITEM (s, forecast, steps) {
+                const char *why = s->why, *rollback = s->rollback, *node = s->node;
 
                 if (node && !streq(node, first_node))
                         continue;
-                printf("%4lld  %s%s%s (%s)\n", (long long) json_get_integer(s, "index", 0), colour_on(1, COLOUR_BOLD),
-                       json_get_string(s, "title") ?: "?", colour_off(1), json_get_string(s, "step") ?: "?");
+                printf("%4u  %s%s%s (%s)\n", s->index, colour_on(1, COLOUR_BOLD), s->title ?: "?", colour_off(1),
+                       s->step ?: "?");
                 if (why)
                         print_wrapped("-", why);
                 if (rollback)
@@ -100,66 +98,58 @@ static void print_step_details(const json_t *steps, const char *first_node) {
 }
 
 /* The outage, where all that is "perhaps" comes to pass. */
-static json_int_t outage_at_most(const json_t *steps) {
-        json_int_t sum = 0;
-        json_t *s;
-        size_t i;
+static unsigned outage_at_most(const Forecast *forecast) {
+        unsigned sum = 0;
 
-        json_array_foreach ((json_t *) steps, i, s)
-                sum += json_get_integer(s, "outage_seconds", 0);
+        FOREACH_ITEM (s, forecast, steps)
+                sum += s->outage_seconds;
         return sum;
 }
 
-static void print_totals(const json_t *v) {
-        json_int_t outage = json_get_integer(v, "outage_seconds", 0);
-        json_int_t most = outage_at_most(json_object_get(v, "steps"));
+static void print_totals(const Forecast *forecast) {
+        unsigned outage = forecast->outage_seconds;
+        unsigned most = outage_at_most(forecast);
 
-        printf("\nAbout %lld s in total; ", (long long) json_get_integer(v, "seconds", 0));
+        printf("\nAbout %u s in total; ", forecast->seconds);
         if (outage > 0 && most > outage)
-                printf("the cluster takes no writes for about %lld s, or %lld s if the generator creates a new CA.\n",
-                       (long long) outage, (long long) most);
+                printf("the cluster takes no writes for about %u s, or %u s if the generator creates a new CA.\n",
+                       outage, most);
         else if (outage > 0)
-                printf("the cluster takes no writes for about %lld s.\n", (long long) outage);
+                printf("the cluster takes no writes for about %u s.\n", outage);
         else if (most > 0)
-                printf("if the generator creates a new CA, the cluster takes no writes for about %lld s.\n",
-                       (long long) most);
+                printf("if the generator creates a new CA, the cluster takes no writes for about %u s.\n", most);
         else
                 puts("no outage is expected.");
-        printf("Afterwards: %lld voting members.\n", (long long) json_get_integer(v, "members_after", 0));
+        printf("Afterwards: %u voting members.\n", forecast->members_after);
 }
 
-static int print_planned_steps(const json_t *v) {
-        const char *first_node = json_string_value(json_array_get(json_object_get(v, "nodes"), 0));
-        const json_t *steps = json_object_get(v, "steps");
+static int print_planned_steps(const PlanAnswer *v) {
+        const char *first_node = v->nodes[0];
+        const Forecast *forecast = v->forecast;
         _cleanup_json_ json_t *rows = json_array();
-        json_t *s;
-        size_t i;
         int k;
 
-        json_array_foreach ((json_t *) steps, i, s)
-                if (json_array_append_new(rows, step_to_row(s, count_hosts(steps))) < 0)
+        FOREACH_ITEM (s, forecast, steps)
+                if (json_array_append_new(rows, step_to_row(s, count_hosts(forecast))) < 0)
                         return client_fail(-ENOMEM);
         k = table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
-        print_step_details(steps, first_node);
-        print_totals(v);
+        print_step_details(forecast, first_node);
+        print_totals(forecast);
         return k;
 }
 
-static void print_hazards(const json_t *hazards) {
-        json_t *text;
-        size_t i;
-
-        json_array_foreach ((json_t *) hazards, i, text) {
+static void print_hazards(char *const *hazards) {
+        STRV_FOREACH (text, hazards) {
                 printf("%sNote:%s ", colour_on(1, COLOUR_YELLOW), colour_off(1));
-                print_clean(stdout, json_string_value(text) ?: "?");
+                print_clean(stdout, *text);
                 putchar('\n');
         }
 }
 
 /* As it was requested, with its options. */
-static void print_command(const char *kind, const json_t *v) {
-        _cleanup_free_ char *nodes = json_join(json_object_get(v, "nodes"), " "), *given = strv_join(args.request, " ");
+static void print_command(const char *kind, const PlanAnswer *v) {
+        _cleanup_free_ char *nodes = strv_join(v->nodes, " "), *given = strv_join(args.request, " ");
 
         if (job_kind_from_string(kind)->nodes_max == 0) {
                 printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", given ?: "");
@@ -175,38 +165,38 @@ static bool would_wait(const char *kind) {
         return args.wait && job_kind_from_string(kind)->queues;
 }
 
-static int print_plan(const char *kind, const json_t *v, const char *running, PlanUse use) {
-        const json_t *cluster = json_object_get(v, "cluster");
+static int print_plan(const char *kind, const PlanAnswer *v, const char *running, PlanUse use) {
+        const ClusterStatus *cluster = v->cluster;
         int k = EXIT_DONE;
 
-        if (json_is_object(cluster))
+        if (cluster)
                 k = cluster_print(cluster);
         putchar('\n');
-        if (k == EXIT_DONE && !json_is_true(json_object_get(v, "refused")))
+        if (k == EXIT_DONE && !v->refused)
                 k = print_planned_steps(v);
-        print_hazards(json_object_get(v, "hazards"));
+        print_hazards(v->hazards);
         if (*running)
                 printf("Job %s is running, so this one would %s.\n", running,
                        would_wait(kind) ? "wait for its turn" : "be refused (exit code 75)");
-        if (use == PLAN_SHOW && args.legend && !json_is_true(json_object_get(v, "refused")))
+        if (use == PLAN_SHOW && args.legend && !v->refused)
                 print_command(kind, v);
         return k;
 }
 
-static int show_plan(const char *kind, const json_t *v, const char *running, PlanUse use) {
-        bool refused = json_is_true(json_object_get(v, "refused"));
+static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, const char *running, PlanUse use) {
+        bool refused = v->refused;
         int k;
 
         if (use != PLAN_ASK)
                 pager_open();
-        k = args.json != JSON_OFF ? print_json(v) : args.quiet ? EXIT_DONE : print_plan(kind, v, running, use);
+        k = args.json != JSON_OFF ? print_json(json) : args.quiet ? EXIT_DONE : print_plan(kind, v, running, use);
 
         if (k != EXIT_DONE)
                 return k;
         if (refused && args.json == JSON_OFF) {
                 fflush(stdout);
                 fputs("dhetcd: Preflight failed; nothing was changed: ", stderr);
-                print_clean(stderr, json_get_string(v, "cause") ?: "?");
+                print_clean(stderr, v->cause ?: "?");
                 fputc('\n', stderr);
         }
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;
@@ -216,7 +206,8 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         _cleanup_free_ char *running = NULL;
-        _cleanup_json_ json_t *v = NULL;
+        _cleanup_(plan_answer_done) PlanAnswer plan = {};
+        _cleanup_json_ json_t *json = NULL;
         int k, r;
 
         k = client_begin("Plan", &bus, &call);
@@ -227,19 +218,17 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
                 r = client_append_request(call, nodes, window);
         if (r < 0)
                 return client_fail(r);
-        k = client_call_json(bus, call, &v);
+        k = client_call_json(bus, call, &json);
         if (k != EXIT_DONE)
                 return k;
-        if (json_get_string(v, "error")) {
-                fprintf(stderr, "dhetcd: ");
-                print_clean(stderr, json_get_string(v, "error"));
-                fputc('\n', stderr);
-                return EXIT_FAILED;
-        }
+        k = client_read_record(json, plan_answer_type(), &plan);
+        if (k != EXIT_DONE)
+                return k;
+
         r = sd_bus_get_property_string(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "RunningJob", NULL, &running);
-        if (use == PLAN_REFUSAL && !json_is_true(json_object_get(v, "refused")))
+        if (use == PLAN_REFUSAL && !plan.refused)
                 return EXIT_DONE;
-        return show_plan(kind, v, r >= 0 ? running : "", use);
+        return show_plan(kind, &plan, json, r >= 0 ? running : "", use);
 }
 
 static int plan_usage(void) {

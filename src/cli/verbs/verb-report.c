@@ -26,23 +26,43 @@ static json_t *message_to_json(const char *message) {
         return json_stringn(converted, n);
 }
 
+/* The journal lends its strings only for the call, so the lines are collected as JSON. */
 static void collect_line(void *userdata, const JournalLine *l) {
-        json_t *line = json_pack("{sI si so ss? ss? ss? ss? ss? ss?}", "usec", (json_int_t) l->usec, "priority",
-                                 l->priority, "message", message_to_json(l->message), "host", l->host, "node", l->node,
-                                 "step", l->step, "phase", l->phase, "unit", l->unit, "what", l->what);
+        _cleanup_json_ json_t *message = message_to_json(l->message);
+        const LineProgress progress = { (int64_t) l->done, (int64_t) l->total, (int64_t) l->rate };
+        const ReportLine line = {
+                .usec = (int64_t) l->usec,
+                .priority = l->priority,
+                .message = json_string_value(message),
+                .host = l->host,
+                .node = l->node,
+                .step = l->step,
+                .phase = l->phase,
+                .unit = l->unit,
+                .what = l->what,
+                .progress = l->what ? &progress : NULL,
+        };
 
-        if (line && l->what)
-                (void) json_object_update_new(line, json_pack("{sI sI sI}", "done", (json_int_t) l->done, "total",
-                                                              (json_int_t) l->total, "rate", (json_int_t) l->rate));
-        if (line)
-                (void) json_array_append_new(userdata, line);
+        (void) json_array_append_new(userdata, record_write(report_line_type(), &line));
+}
+
+/* Prints what was collected as it is, with what was derived from it. */
+static int print_report_json(json_t *collected, const Report *report) {
+        _cleanup_json_ json_t *all = report_write(report);
+
+        if (json_object_update_missing(collected, all) < 0)
+                return client_fail(-ENOMEM);
+        return print_json(collected);
 }
 
 int verb_report(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *job = NULL, *lines = json_array(), *changes = NULL, *data = NULL;
+        _cleanup_(job_view_done) JobView view = {};
+        _cleanup_(report_done) Report report = {};
+        _cleanup_json_ json_t *lines = json_array(), *changes = NULL, *data = NULL;
         _cleanup_(journal_follow_freep) JournalFollow *journal = NULL;
         _cleanup_free_ char *html = NULL;
+        json_t *job;
         int k, r;
 
         if (args.json == JSON_OFF && isatty(STDOUT_FILENO)) {
@@ -50,8 +70,9 @@ int verb_report(int argc, char **argv) {
                 return EXIT_USAGE;
         }
         k = client_open(&bus);
-        if (k == EXIT_DONE)
-                k = client_get_job(bus, argv[1], &job);
+        if (k != EXIT_DONE)
+                return k;
+        k = client_get_job(bus, argv[1], &view, &job);
         if (k != EXIT_DONE)
                 return k;
         r = journal_follow_new(argv[1], 0, collect_line, lines, &journal);
@@ -60,14 +81,20 @@ int verb_report(int argc, char **argv) {
         else
                 fprintf(stderr, "dhetcd: The journal cannot be read (%s), so the report has no journal lines\n",
                         strerror(-r));
-        changes = client_get_changes(bus, job);
+        changes = client_get_changes(bus, &view);
         data = json_pack("{sO sO sO*}", "job", job, "lines", lines, "changes", changes);
-        if (!data || json_object_set_new(data, "gaps", report_gaps(data)) < 0 ||
-            json_object_set_new(data, "tolerance", report_tolerance(data)) < 0)
+        if (!data)
+                return client_fail(-ENOMEM);
+
+        k = client_read_record(data, report_type(), &report);
+        if (k != EXIT_DONE)
+                return k;
+        if (report_find_gaps(&report) < 0 || report_find_tolerance(&report) < 0)
                 return client_fail(-ENOMEM);
         if (args.json != JSON_OFF)
-                return print_json(data);
-        html = report_html(data);
+                return print_report_json(data, &report);
+
+        html = report_html(&report);
         if (!html)
                 return client_fail(-ENOMEM);
         return fputs(html, stdout) == EOF || fflush(stdout) == EOF ? client_fail(-errno) : EXIT_DONE;

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "basic/event.h"
+#include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "calendar.h"
@@ -104,7 +105,9 @@ static void print_window(uint64_t from, uint64_t window) {
 
 static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
         _cleanup_free_ char *all = strv_join(nodes, ", ");
-        _cleanup_json_ json_t *array = json_array(), *rehearsal = last_rehearsal(nodes);
+        _cleanup_json_ json_t *array = json_array();
+        _cleanup_(job_list_done) JobList jobs = {};
+        const JobEntry *rehearsal = last_rehearsal(nodes, &jobs);
 
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *date = time_to_string(dates[i], TIME_DAY);
@@ -118,8 +121,8 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                 print_window(dates[0], window);
         if (args.json != JSON_OFF) {
                 _cleanup_json_ json_t *v =
-                        json_pack("{s:s, s:s, s:O, s:I, s:O?}", "node", nodes[0], "on", args.on, "dates_usec", array,
-                                  "window_usec", (json_int_t) window, "rehearsal", rehearsal);
+                        json_pack("{s:s, s:s, s:O, s:I, s:o}", "node", nodes[0], "on", args.on, "dates_usec", array,
+                                  "window_usec", (json_int_t) window, "rehearsal", rehearsal_to_json(rehearsal));
 
                 return print_json(v);
         }
@@ -188,52 +191,45 @@ int verb_schedule(int argc, char **argv) {
 
 /* ---- what there is ---- */
 
-int schedules_read(sd_bus *bus, json_t **ret) {
-        return client_ask(bus, "ListSchedules", NULL, ret);
+int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
+        return client_ask_array(bus, "ListSchedules", schedule_list_type(), ret, ret_json);
 }
 
-/* The one that names the node; NULL: none does. */
-static const json_t *find_schedule(const json_t *schedules, const char *node) {
-        json_t *v;
-        size_t i;
-
-        json_array_foreach ((json_t *) schedules, i, v)
-                if (json_has_string(json_object_get(v, "nodes"), node))
-                        return v;
-        return NULL;
-}
-
-int schedules_print(const json_t *schedules) {
+int schedules_print(const ScheduleList *schedules) {
         static const Column columns[] = {
                 { "NEXT", "next_usec", CELL_DAY },
                 { "ON", "on" },
                 { "UNTIL", "until" },
                 { "NODES", "nodes" },
         };
-        json_t *schedule;
-        size_t i;
+        _cleanup_json_ json_t *rows = record_write_array(schedule_list_type(), schedules);
 
-        json_array_foreach ((json_t *) schedules, i, schedule)
-                if (json_get_string(schedule, "unreadable")) {
+        if (!rows)
+                return client_fail(-ENOMEM);
+
+        FOREACH_ITEM (entry, schedules, items)
+                if (entry->unreadable) {
                         fputs("dhetcd: A schedule will not run: ", stderr);
-                        print_clean(stderr, json_get_string(schedule, "unreadable"));
+                        print_clean(stderr, entry->unreadable);
                         fputc('\n', stderr);
                 }
         use_time_of_host();
-        return table_show(columns, ELEMENTSOF(columns), schedules);
+        return table_show(columns, ELEMENTSOF(columns), rows);
 }
 
 static int list_schedules(void) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *array = NULL;
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
+        json_t *array;
         int k = client_open(&bus);
 
-        if (k == EXIT_DONE)
-                k = schedules_read(bus, &array);
+        if (k != EXIT_DONE)
+                return k;
+        k = schedules_read(bus, &schedules, &array);
         if (k != EXIT_DONE)
                 return k;
         pager_open();
-        return args.json != JSON_OFF ? print_json(array) : schedules_print(array);
+        return args.json != JSON_OFF ? print_json(array) : schedules_print(&schedules);
 }
 
 static int unschedule(sd_bus *bus, const char *node) {
@@ -247,19 +243,22 @@ static int unschedule(sd_bus *bus, const char *node) {
 
 int verb_unschedule(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *schedules = NULL;
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
         _cleanup_free_ char *nodes = NULL;
+        const ScheduleEntry *entry;
         int k;
 
         password_agent_open();
         k = client_open(&bus);
         if (k == EXIT_DONE)
-                k = schedules_read(bus, &schedules);
+                k = schedules_read(bus, &schedules, NULL);
         if (k == EXIT_DONE)
                 k = unschedule(bus, argv[1]);
         if (k != EXIT_DONE || args.json != JSON_OFF)
                 return k == EXIT_DONE ? print_json_string("node", argv[1]) : k;
-        nodes = json_join(json_object_get(find_schedule(schedules, argv[1]), "nodes"), ", ");
+        entry = schedule_list_find(&schedules, argv[1]);
+        if (entry)
+                nodes = strv_join(entry->schedule.nodes, ", ");
         if (!args.quiet)
                 printf("%s: no longer scheduled.\n", nodes ?: argv[1]);
         return EXIT_DONE;
@@ -282,21 +281,17 @@ static int report_missed(const char *node, const char *on, const char *why) {
 }
 
 /* The timer elapses at its date, or, after the machine slept or its clock was set, later: then nothing is begun. */
-static int check_schedule_date(const json_t *schedule, const char *node) {
-        const char *on = json_get_string(schedule, "on");
+static int check_schedule_date(const Schedule *schedule, const char *node) {
+        const char *on = schedule->on;
         uint64_t date = 0, now = now_real();
         int r;
 
-        if (!on) {
-                fprintf(stderr, "dhetcd: %s is not scheduled; to add it now: dhetcd add %s\n", node, node);
-                return EXIT_FAILED;
-        }
         r = calendar_dates(on, now - LATE_MAX, &date, 1);
         if (r < 0)
                 return report_missed(node, on, "systemd-analyze cannot tell whether that date is now");
         if (r == 0 || date > now + USEC_PER_SEC)
                 return report_missed(node, on, "that date passed more than a minute ago");
-        if (window_is_over(json_get_string(schedule, "until"), date))
+        if (window_is_over(schedule->until, date))
                 return report_missed(node, on, "its maintenance window has ended");
         return EXIT_DONE;
 }
@@ -304,31 +299,37 @@ static int check_schedule_date(const json_t *schedule, const char *node) {
 /* A schedule ends with the beginning of its job; with --retry dhetcdd ends it once that has succeeded. */
 int schedules_start(sd_bus *bus, const char *node) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
-        _cleanup_json_ json_t *schedules = NULL;
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
         _cleanup_free_ char *job = NULL;
-        const json_t *schedule;
+        const ScheduleEntry *entry;
         uint64_t since = now_real();
-        bool retry;
         int k;
 
         use_time_of_host();
-        k = schedules_read(bus, &schedules);
-        schedule = find_schedule(schedules, node);
-        retry = json_is_true(json_object_get(json_object_get(schedule, "options"), "retry"));
-        if (k == EXIT_DONE)
-                k = check_schedule_date(schedule, node);
-        if (k == EXIT_DONE)
-                k = client_new_call(bus, "AddScheduled", &call);
+        k = schedules_read(bus, &schedules, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        entry = schedule_list_find(&schedules, node);
+        if (!entry) {
+                fprintf(stderr, "dhetcd: %s is not scheduled; to add it now: dhetcd add %s\n", node, node);
+                return EXIT_FAILED;
+        }
+
+        k = check_schedule_date(&entry->schedule, node);
+        if (k != EXIT_DONE)
+                return k;
+        k = client_new_call(bus, "AddScheduled", &call);
         if (k != EXIT_DONE)
                 return k;
         follow_block_signals(NULL); /* a "systemctl stop" meanwhile cancels the job */
         k = sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-ENOMEM)
                                                              : client_call_string(bus, call, &job);
         if (k != EXIT_DONE) {
-                (void) report_missed(node, json_get_string(schedule, "on"), "the job was refused");
+                (void) report_missed(node, entry->schedule.on, "the job was refused");
                 return k;
         }
-        if (!retry)
+        if (!json_is_true(json_object_get(entry->schedule.options, "retry")))
                 (void) unschedule(bus, node);
         return follow_job(job, since, FOLLOW_OWN);
 }

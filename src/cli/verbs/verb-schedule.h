@@ -5,10 +5,10 @@
 
 #include <systemd/sd-bus.h>
 
-#include "basic/json-util.h"
+#include "protocol/schedule.h"
 
-int schedules_read(sd_bus *bus, json_t **ret);
-int schedules_print(const json_t *schedules);
+int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json);
+int schedules_print(const ScheduleList *schedules);
 
 /* What dhetcd-scheduled@.service does: where now is a date of the schedule of this node, a minute late at most, its job
  * is begun and followed. */

@@ -11,7 +11,8 @@
 
 typedef struct Manager Manager;
 
-/* Reads the jobs on disk and goes on with them as soon as the event loop runs. The bus must be attached to the loop. */
+/* Reads the jobs on disk and goes on with them as soon as the event loop runs. The bus must be attached to the loop,
+ * and both must outlive the manager. */
 int manager_new(sd_event *event, sd_bus *bus, Manager **ret) _must_check_;
 Manager *manager_free(Manager *m);
 DEFINE_CLEANUP(Manager *, manager_free)

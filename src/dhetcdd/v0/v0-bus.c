@@ -3,13 +3,15 @@
 /* The methods that org.dhetcd1.Manager had in 0.1.0, and whose names are free. Each forwards to today's, with the same
  * rights. A run of the installer, which had an ID and a record of its own, is a job today. */
 
-#include "v0.h"
+#include "v0-bus.h"
 
 #include <assert.h>
 
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "dhetcdd/manager/manager-internal.h"
+#include "dhetcdd/manager/job-methods.h"
+#include "dhetcdd/manager/probe-methods.h"
+#include "dhetcdd/manager/reply.h"
 #include "kinds/kinds.h"
 #include "systemd/vtable.h"
 
@@ -102,7 +104,7 @@ static int method_get_install(sd_bus_message *message, void *userdata, sd_bus_er
         r = sd_bus_message_read_basic(message, 's', &id);
         if (r < 0)
                 return r;
-        j = job_queue_find(&m->queue, id);
+        j = job_queue_find(&m->store.queue, id);
         if (is_install(j)) { /* GetJob tells everybody as much */
                 install = install_of_job(j);
                 return manager_reply_json(message, install);
@@ -147,8 +149,9 @@ static int method_list_installs(sd_bus_message *message, void *userdata, sd_bus_
                 if (install && insert_install(list, install) < 0)
                         return -ENOMEM;
         }
-        for (size_t i = 0; i < m->queue.n; i++)
-                if (is_install(m->queue.jobs[i]) && insert_install(list, install_of_job(m->queue.jobs[i])) < 0)
+        for (size_t i = 0; i < m->store.queue.n; i++)
+                if (is_install(m->store.queue.jobs[i]) &&
+                    insert_install(list, install_of_job(m->store.queue.jobs[i])) < 0)
                         return -ENOMEM;
         return manager_reply_json(message, list);
 }
@@ -206,8 +209,8 @@ static const sd_bus_vtable v0_vtable[] = {
 int v0_bus_register(Manager *m) {
         int r;
 
-        r = sd_bus_add_object(m->bus, &m->v0_slots[0], DHETCD_PATH, refuse_old_plan, m);
+        r = sd_bus_add_object(m->store.bus, &m->v0_slots[0], DHETCD_PATH, refuse_old_plan, m);
         if (r < 0)
                 return r;
-        return sd_bus_add_object_vtable(m->bus, &m->v0_slots[1], DHETCD_PATH, DHETCD_MANAGER, v0_vtable, m);
+        return sd_bus_add_object_vtable(m->store.bus, &m->v0_slots[1], DHETCD_PATH, DHETCD_MANAGER, v0_vtable, m);
 }

@@ -3,7 +3,7 @@
 /* In 0.1.0 each node of a job was a transaction of its own, with its log and its backup in JOBS-DIR/ID/1, /2, …; two
  * states had other names; and a schedule's request was a file beside the jobs. */
 
-#include "v0.h"
+#include "v0-records.h"
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -50,128 +50,163 @@ static const char *present_state(const char *state) {
 }
 
 /* A job that 0.1.0 left open cannot be continued from its log. */
-static int explain_open_job(Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *text = NULL;
+static int explain_open_job(JobView *view, const char *jobs_dir) {
+        JobRecord *job = &view->record;
+        JobState state = job_state_from_string(job->state);
 
-        if (j->state == JOB_QUEUED) {
-                j->state = JOB_CANCELED;
-                text = format("dhetcd 0.1.0 queued it, and it never started. Request it again, and remove its record: "
-                              "rm -r %s/%s",
-                              jobs_dir, j->id);
-        } else if (j->state == JOB_RUNNING || j->state == JOB_STUCK) {
-                j->state = JOB_STUCK;
-                text = format("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it. Install 0.1.0 "
-                              "on all its hosts, run \"dhetcd settle %s\", then upgrade again",
-                              j->text, j->id);
-        } else
-                return 0;
-        if (!text)
-                return -ENOMEM;
-        return job_set_text(j, text);
+        if (state == JOB_QUEUED) {
+                job->state = job_state_to_string(JOB_CANCELED);
+                job->text = pool_format(&view->pool,
+                                        "dhetcd 0.1.0 queued it, and it never started. Request it again, and remove "
+                                        "its record: rm -r %s/%s",
+                                        jobs_dir, job->order.job);
+        } else if (state == JOB_RUNNING || state == JOB_STUCK) {
+                job->state = job_state_to_string(JOB_STUCK);
+                job->text = pool_format(&view->pool,
+                                        "dhetcd 0.1.0 left it unfinished (%s), and only that release can end it. "
+                                        "Install 0.1.0 on all its hosts, run \"dhetcd settle %s\", then upgrade again",
+                                        job->text, job->order.job);
+        }
+        return job->text ? 0 : -ENOMEM;
 }
 
 /* 0.1.0 logged the undo of each step. The steps of the second node are named STEP-2, as today. */
-static int add_steps(json_t *view, const TxnRecords *records, unsigned node) {
+static int add_steps(JobView *view, const TxnRecords *records, unsigned node) {
         _cleanup_free_ TxnRecord *forward = calloc(records->n_items + 1, sizeof(TxnRecord));
-        _cleanup_json_ json_t *steps = NULL;
-        json_t *step;
-        size_t i, n = 0;
+        size_t first = view->n_steps, n = 0;
+        int r;
 
         if (!forward)
                 return -ENOMEM;
         FOREACH_ITEM (record, records, items)
                 if (!streq(record->type, "undo"))
                         forward[n++] = *record;
-        steps = job_steps(&(TxnRecords){ .items = forward, .n_items = n });
-        json_array_foreach (steps, i, step)
-                if (node > 1 &&
-                    json_object_set_new(step, "step", json_sprintf("%s-%u", json_get_string(step, "step"), node)) < 0)
-                        return -ENOMEM;
-        return json_array_extend(json_object_get(view, "steps"), steps) < 0 ? -ENOMEM : 0;
-}
 
-static int add_backup(json_t *view, const TxnRecords *records, const char *dir) {
-        _cleanup_free_ char *path = format("%s/etcd.snapshot", dir);
+        r = job_view_add_steps(view, &(TxnRecords){ .items = forward, .n_items = n });
+        if (r < 0)
+                return r;
 
-        if (!path)
-                return -ENOMEM;
-        if (path_exists(path) <= 0)
-                return 0;
-        FOREACH_ITEM (record, records, items) {
-                json_t *backup = (json_t *) record->value;
-
-                if (!json_is_object(backup) || backup != txn_noted(records, "backup"))
-                        continue;
-                if (json_object_set_new(backup, "path", json_string(path)) < 0 ||
-                    json_object_set_new(backup, "usec", json_integer(record->time)) < 0 ||
-                    json_object_set(view, "backup", backup) < 0 ||
-                    json_array_append(json_object_get(view, "backups"), backup) < 0)
+        for (size_t i = first; node > 1 && i < view->n_steps; i++) {
+                view->steps[i].step = pool_format(&view->pool, "%s-%u", view->steps[i].step, node);
+                if (!view->steps[i].step)
                         return -ENOMEM;
         }
         return 0;
 }
 
-static int add_transaction(json_t *view, const char *jobs_dir, const char *id, unsigned node) {
+static int add_backup(JobView *view, const TxnRecords *records, const char *dir) {
+        const char *path = pool_format(&view->pool, "%s/etcd.snapshot", dir);
+        BackupNote *backup;
+        JobNotes notes;
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+
+        r = job_read_notes(records, &view->pool, &notes);
+        if (r < 0)
+                return r;
+        if (!notes.backup || path_exists(path) <= 0)
+                return 0;
+
+        backup = view->backups + view->n_backups++;
+        *backup = *notes.backup;
+        backup->path = path;
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->key, "backup"))
+                        backup->usec = (uint64_t) record->time;
+        view->backup = backup;
+        return 0;
+}
+
+static int add_transaction(JobView *view, const char *jobs_dir, const char *id, unsigned node) {
         _cleanup_free_ char *dir = format("%s/%s/%u", jobs_dir, id, node), *why = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         int r;
 
         if (!dir)
                 return -ENOMEM;
+
         r = txn_log_read(dir, &records, NULL, &why);
-        if (r < 0)
-                return json_object_set_new(view, "unreadable", json_string(error_text(why, r))) < 0 ? -ENOMEM : 0;
-        if (txn_reason_of(records) && json_object_set_new(view, "reason", json_string(txn_reason_of(records))) < 0)
-                return -ENOMEM;
+        if (r < 0) {
+                view->unreadable = pool_strdup(&view->pool, error_text(why, r));
+                return view->unreadable ? 0 : -ENOMEM;
+        }
+        if (txn_reason_of(records))
+                view->reason = pool_strdup(&view->pool, txn_reason_of(records));
+
         r = add_steps(view, records, node);
         if (r < 0)
                 return r;
+
         return add_backup(view, records, dir);
 }
 
-json_t *v0_job_view(const char *jobs_dir, const char *id) {
-        _cleanup_json_ json_t *record = read_record(jobs_dir, id), *view = NULL;
+/* Returns the job's record as this release would write it. */
+static int convert_record(const char *jobs_dir, const char *id, json_t **ret, char **reterr) {
+        _cleanup_json_ json_t *json = read_record(jobs_dir, id);
+        _cleanup_(job_record_done) JobRecord record = {};
         _cleanup_(job_freep) Job *j = NULL;
+        int r;
+
+        r = job_record_read(json, &record, reterr);
+        if (r < 0)
+                return r;
+
+        record.state = present_state(record.state);
+        r = job_from_record(&record, &j, reterr);
+        if (r < 0)
+                return r;
+
+        if (!j->user)
+                j->user = user_name(j->uid);
+        *ret = job_to_json(j);
+        return *ret ? 0 : -ENOMEM;
+}
+
+int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
+        _cleanup_json_ json_t *record = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
-        if (json_object_set_new(record, "state", json_string(present_state(json_get_string(record, "state")))) < 0)
-                return NULL;
-        r = job_from_json(record, &j, &why);
+        r = convert_record(jobs_dir, id, &record, &why);
         if (r < 0) {
                 (void) fail_prefix(&why, r, "%s/%s/job.json", jobs_dir, id);
-                return job_view_unreadable(id, jobs_dir, error_text(why, r));
+                return job_view_unreadable(id, jobs_dir, error_text(why, r), ret);
         }
-        if (explain_open_job(j, jobs_dir) < 0)
-                return NULL;
-        if (!j->user)
-                j->user = user_name(j->uid);
 
-        view = job_to_json(j);
-        if (json_object_update_new(view,
-                                   json_pack("{ss sn s[] sn s[] sn s[] si}", "release", "0.1.0", "reason", "steps",
-                                             "backup", "backups", "cluster_id", "hosts", "position", 0)) < 0)
-                return NULL;
-        for (unsigned node = 1; node <= strv_length(j->nodes); node++)
-                if (add_transaction(view, jobs_dir, id, node) < 0)
-                        return NULL;
-        return TAKE_PTR(view);
+        r = job_view_read(record, ret, NULL);
+        if (r < 0)
+                return r;
+
+        ret->release = "0.1.0";
+        ret->backups = pool_calloc(&ret->pool, JOB_NODES_MAX, sizeof(BackupNote));
+        if (!ret->backups)
+                return -ENOMEM;
+
+        for (unsigned node = 1; node <= strv_length(ret->record.order.nodes); node++) {
+                r = add_transaction(ret, jobs_dir, id, node);
+                if (r < 0)
+                        return r;
+        }
+        return explain_open_job(ret, jobs_dir);
 }
 
 int v0_resolve_backup(const char *jobs_dir, json_t *options, char **reterr) {
         const char *id = json_get_string(options, "from-snapshot");
-        _cleanup_json_ json_t *view = NULL;
-        json_t *path;
+        _cleanup_(job_view_done) JobView view = {};
+        int r;
 
         if (!job_id_is_valid(id) || !v0_is_job(jobs_dir, id))
                 return 0;
-        view = v0_job_view(jobs_dir, id);
-        if (!view)
-                return -ENOMEM;
-        path = json_object_get(json_object_get(view, "backup"), "path");
-        if (!path)
+
+        r = v0_job_view(jobs_dir, id, &view);
+        if (r < 0)
+                return r;
+        if (!view.backup)
                 return fail(reterr, -EINVAL, "No backup of job %s is known; see: dhetcd backup --list", id);
-        return json_object_set(options, "from-snapshot", path) < 0 ? -ENOMEM : 0;
+
+        return json_object_set_new(options, "from-snapshot", json_string(view.backup->path)) < 0 ? -ENOMEM : 0;
 }
 
 /* ---- requests ---- */
@@ -185,48 +220,45 @@ int v0_take_policy(json_t *options, size_t n_nodes, char **reterr) {
         return 0;
 }
 
-/* Returns the record of a schedule whose drop-in is the one that 0.1.0 wrote for it, else NULL. */
-static json_t *read_schedule(const char *node) {
+/* Returns whether the node has a schedule whose drop-in is the one that 0.1.0 wrote for it. */
+static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
         _cleanup_free_ char *path = format(SCHEDULES_DIR "/%s.json", node),
                             *dropin = add_timer_path(ADD_TIMERS_DIR, node), *text = NULL, *expected = NULL;
-        _cleanup_json_ json_t *record = NULL;
+        json_t *record = NULL;
 
-        if (json_file_read(path, &record, NULL) < 0 || !dropin ||
-            read_file(dropin, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
-                return NULL;
-        if (!streq(json_string_value(json_array_get(json_object_get(record, "nodes"), 0)), node) ||
-            !json_get_string(record, "on") || !json_get_string(record, "until") ||
-            !json_is_object(json_object_get(record, "options")))
-                return NULL;
-        expected = format("dhetcd schedule.\n[Timer]\nOnCalendar=\nOnCalendar=%s\n", json_get_string(record, "on"));
-        if (!expected || !strstr(text, expected))
-                return NULL;
-        return TAKE_PTR(record);
+        if (json_file_read(path, &record, NULL) < 0 || !pool_take_json(pool, record))
+                return false;
+        if (record_read(schedule_entry_type(), record, pool, ret, NULL) < 0 || !streq(ret->schedule.nodes[0], node) ||
+            !json_is_object(ret->schedule.options))
+                return false;
+        if (!dropin || read_file(dropin, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
+                return false;
+
+        expected = format("dhetcd schedule.\n[Timer]\nOnCalendar=\nOnCalendar=%s\n", ret->schedule.on);
+        return expected && strstr(text, expected);
 }
 
-int v0_complete_schedules(json_t *schedules) {
-        json_t *entry;
-        size_t i;
-
-        json_array_foreach (schedules, i, entry) {
-                _cleanup_json_ json_t *record = NULL;
+int v0_complete_schedules(ScheduleList *schedules) {
+        FOREACH_ITEM (entry, schedules, items) {
                 _cleanup_free_ char *why = NULL;
+                ScheduleEntry old;
                 json_t *options;
 
-                if (!json_get_string(entry, "unreadable"))
+                if (!entry->unreadable || !read_schedule(entry->schedule.nodes[0], &schedules->pool, &old))
                         continue;
-                record = read_schedule(json_string_value(json_array_get(json_object_get(entry, "nodes"), 0)));
-                if (!record)
-                        continue;
-                options = json_object_get(record, "options");
-                if (v0_take_policy(options, json_array_size(json_object_get(record, "nodes")), &why) < 0) {
-                        if (json_object_set_new(entry, "unreadable", json_string(why)) < 0)
+
+                options = (json_t *) old.schedule.options;
+                if (v0_take_policy(options, strv_length(old.schedule.nodes), &why) < 0) {
+                        entry->unreadable = pool_strdup(&schedules->pool, why);
+                        if (!entry->unreadable)
                                 return -ENOMEM;
                         continue;
                 }
+
                 /* 0.1.0 tried a schedule at each of its dates until it had succeeded. */
-                if (json_object_set_new(options, "retry", json_true()) < 0 || json_array_set(schedules, i, record) < 0)
+                if (json_object_set_new(options, "retry", json_true()) < 0)
                         return -ENOMEM;
+                *entry = old;
         }
         return 0;
 }

@@ -31,8 +31,8 @@ static int check_timer_date(const Call *c, const char *timer, const char *on, ch
                        : 0;
 }
 
-static int set(const Call *c, const char *node, const char *timer, const json_t *schedule, char **reterr) {
-        const char *on = json_get_string(schedule, "on");
+static int set(const Call *c, const char *node, const char *timer, const Schedule *schedule, char **reterr) {
+        const char *on = schedule->on;
         _cleanup_free_ char *why = NULL;
         int r = add_timer_write(ADD_TIMERS_DIR, node, schedule, reterr);
 
@@ -57,53 +57,59 @@ static int remove_timer(const Call *c, const char *node, const char *timer, char
 }
 
 /* A node is added once. */
-static int check_others(const json_t *nodes, char **reterr) {
-        _cleanup_json_ json_t *all = add_timers_read(ADD_TIMERS_DIR);
-        json_t *other, *node;
-        size_t i, k;
+static int check_others(char *const *nodes, char **reterr) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        int r;
 
-        json_array_foreach (all, i, other)
-                json_array_foreach ((json_t *) nodes, k, node)
-                        if (json_has_string(json_object_get(other, "nodes"), json_string_value(node)))
-                                return fail(reterr, -EEXIST,
-                                            "%s is already scheduled for '%s'; remove that schedule first: dhetcd "
-                                            "unschedule %s",
-                                            json_string_value(node), json_get_string(other, "on"),
-                                            json_string_value(node));
-        return all ? 0 : -ENOMEM;
+        r = add_timers_read(ADD_TIMERS_DIR, &all);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (node, nodes) {
+                const ScheduleEntry *other = schedule_list_find(&all, *node);
+
+                if (other)
+                        return fail(
+                                reterr, -EEXIST,
+                                "%s is already scheduled for '%s'; remove that schedule first: dhetcd unschedule %s",
+                                *node, other->schedule.on, *node);
+        }
+        return 0;
 }
 
-static void log_schedule(const char *node, const char *timer, const json_t *schedule) {
+static void log_schedule(const char *node, const char *timer, const Schedule *schedule) {
         EventContext context = { .node = node, .unit = timer };
-        const char *until = json_get_string(schedule, "until");
-        _cleanup_free_ char *user = user_name((uid_t) json_get_integer(schedule, "uid", 0)),
-                            *nodes = json_join(json_object_get(schedule, "nodes"), ", ");
+        _cleanup_free_ char *user = NULL, *nodes = NULL;
 
-        if (schedule)
-                log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE, &context,
-                          "The addition of etcd node%s %s is scheduled for '%s'%s%s, requested by %s",
-                          json_array_size(json_object_get(schedule, "nodes")) > 1 ? "s" : "", nodes ?: "?",
-                          json_get_string(schedule, "on"), until && *until ? " until " : "", until ?: "", user ?: "?");
-        else
+        if (!schedule) {
                 log_event(EVENT_JOB_UNSCHEDULED, LOG_NOTICE, &context, "The addition of %s is no longer scheduled",
                           node);
+                return;
+        }
+
+        user = user_name(schedule->uid);
+        nodes = strv_join(schedule->nodes, ", ");
+        log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE, &context,
+                  "The addition of etcd node%s %s is scheduled for '%s'%s%s, requested by %s",
+                  strv_length(schedule->nodes) > 1 ? "s" : "", nodes ?: "?", schedule->on,
+                  *schedule->until ? " until " : "", schedule->until, user ?: "?");
 }
 
 int set_timer_run(const Call *c, json_t **ret, char **reterr) {
-        const json_t *schedule = c->request.set_timer.schedule;
-        const char *node = c->request.set_timer.node, *on = json_get_string(schedule, "on");
+        const Schedule *schedule = c->request.set_timer.schedule;
+        const char *node = c->request.set_timer.node;
         _cleanup_close_ int lock = open(ADD_TIMERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_free_ char *timer = NULL;
         int r;
 
-        if (!node || address_check(node) < 0 || (schedule && (!on || !add_timer_takes(on))))
+        if (!node || address_check(node) < 0 || (schedule && !add_timer_takes(schedule->on)))
                 return fail(reterr, -EINVAL, "the node's address or the schedule's date is invalid");
         timer = add_timer_name(node);
         if (!timer)
                 return -ENOMEM;
         if (lock < 0 || flock(lock, LOCK_EX) < 0) /* dhetcdd ends who waits for too long */
                 return fail(reterr, -errno, "%s cannot be locked: %s", ADD_TIMERS_DIR, strerror(errno));
-        r = schedule ? check_others(json_object_get(schedule, "nodes"), reterr) : 0;
+        r = schedule ? check_others(schedule->nodes, reterr) : 0;
         if (r < 0)
                 return r;
         r = schedule ? set(c, node, timer, schedule, reterr) : remove_timer(c, node, timer, reterr);

@@ -1,20 +1,18 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The transient unit of one job, from before its start until it has stopped.
- *
- * A signal gives the worker's status. Whether the unit has ended is always queried, so that it does not matter whether
- * it was started now, by an earlier run of the daemon, or ended hours ago. Only once the unit has stopped, its
- * ExecStopPost= included, is the transaction's log read, and the log alone decides what comes next. */
+#include "run.h"
 
 #include "basic/error.h"
+#include "basic/event.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "manager-internal.h"
+#include "dhetcdd/job-policy.h"
 #include "systemd/signal-sender.h"
 #include "systemd/unit-failure.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
+#include "units.h"
 
 #define POLL_USEC (20 * USEC_PER_SEC) /* should a signal ever be lost */
 #define START_USEC (20 * USEC_PER_SEC)
@@ -22,9 +20,10 @@
 #define EXISTS_RETRIES_MAX 50U
 
 struct JobRun {
-        Manager *manager; /* weak */
-        Job *job;         /* weak */
+        JobStore *store; /* weak */
+        Job *job;        /* weak */
         JobRunEnded *ended;
+        void *userdata;
         char *unit;
         const char *verb; /* of the unit started last, as dhetcd-worker takes it; NULL: found running */
         char *error;      /* why the unit could not be started */
@@ -55,7 +54,7 @@ DEFINE_CLEANUP(JobRun *, job_run_free)
 
 /* What a killed worker was just writing: none lives any more. */
 static void remove_unfinished_of(const JobRun *t) {
-        _cleanup_free_ char *dir = job_dir(t->job, t->manager->jobs_dir);
+        _cleanup_free_ char *dir = job_dir(t->job, t->store->dir);
         int r = dir ? remove_unfinished(dir) : -ENOMEM;
 
         if (r < 0)
@@ -66,18 +65,14 @@ static void remove_unfinished_of(const JobRun *t) {
 /* Frees `t`: the job is over, as far as this daemon can take it. */
 static void finish_run(JobRun *t, TxnState state, const char *reason) {
         _cleanup_free_ char *copy = copy_or_null(reason);
-        JobRunEnded *ended = t->ended;
-        Manager *m = t->manager;
-        Job *j = t->job;
 
         remove_unfinished_of(t);
-        m->run = job_run_free(t);
-        ended(m, j, state, copy);
+        t->ended(t->userdata, t->job, state, copy);
 }
 
 /* Of systemd; a failure to let it forget the unit means that it has already done so. */
 static void call_on_job_unit(const JobRun *t, const char *method) {
-        (void) sd_bus_call_method_async(t->manager->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method,
+        (void) sd_bus_call_method_async(t->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method,
                                         NULL, NULL, "s", t->unit);
 }
 
@@ -99,7 +94,7 @@ static void arm_run_timer(JobRun *t, uint64_t delay) {
         int r;
 
         t->timer = sd_event_source_unref(t->timer);
-        r = sd_event_add_time(t->manager->event, &t->timer, CLOCK_BOOTTIME, now_boot() + delay, delay / 4 + 1,
+        r = sd_event_add_time(t->store->event, &t->timer, CLOCK_BOOTTIME, now_boot() + delay, delay / 4 + 1,
                               on_run_timer, t);
         if (r < 0)
                 log_event(EVENT_WARNING, LOG_WARNING, &(EventContext){ .job = t->job->id, .unit = t->unit, .error = r },
@@ -120,14 +115,14 @@ static int on_properties_changed(sd_bus_message *signal, void *userdata, sd_bus_
         if (r < 0 || !t->alive || (changes.active_state && !unit_has_processes(&changes)))
                 arm_run_timer(t, 0); /* several signals cause one check */
         else if (changes.status_text && *changes.status_text)
-                manager_show_job(t->manager, t->job, changes.status_text);
+                store_show_job(t->store, t->job, changes.status_text);
         return 0;
 }
 
 static void check_job_unit(JobRun *t) {
         _cleanup_(unit_state_done) UnitState state = {};
 
-        if (unit_read_state(t->manager->bus, t->unit, &state, NULL) < 0)
+        if (unit_read_state(t->store->bus, t->unit, &state, NULL) < 0)
                 return arm_run_timer(t, POLL_USEC);
         /* A queued start job waits for what the unit is ordered after: the unit has yet to run. */
         if (state.job == 0 && !unit_has_processes(&state)) {
@@ -146,7 +141,7 @@ static void check_job_unit(JobRun *t) {
                         job_run_cancel(t);
         }
         if (*state.status_text)
-                manager_show_job(t->manager, t->job, state.status_text);
+                store_show_job(t->store, t->job, state.status_text);
         arm_run_timer(t, POLL_USEC);
 }
 
@@ -176,51 +171,35 @@ static void decide_from_log(JobRun *t) {
         _cleanup_free_ char *reason = NULL, *error = NULL;
         TxnState state = TXN_EMPTY;
         Job *j = t->job;
+        const char *verb;
         int r;
 
-        if (!manager_has_bus(t->manager))
+        if (!store_has_bus(t->store))
                 return;
-        r = job_log_state(j, t->manager->jobs_dir, &state, &reason, &error);
+        r = job_log_state(j, t->store->dir, &state, &reason, &error);
         if (r < 0)
                 return finish_run(t, TXN_STUCK, error_text(error, r));
 
-        /* One that is stuck is retried below, and goes on backwards from its log. */
-        if (j->revert && j->attempts == 0 && state != TXN_ROLLED_BACK && state != TXN_STUCK)
-                return begin_attempt(t, "revert");
-        switch (state) {
-        case TXN_EMPTY:
-                if (j->attempts == 0 && !j->cancel)
-                        return begin_attempt(t, "run");
+        verb = job_next_verb(j, state);
+        if (streq(verb, "retry"))
+                j->recover = false;
+        if (verb)
+                return begin_attempt(t, verb);
+
+        if (state < TXN_SUCCEEDED)
                 explain_unit_end(t);
-                if (!t->error)
-                        (void) fail(&t->error, -EIO, "see \"journalctl -u %s\"", t->unit);
-                break;
-        case TXN_RUNNING:
-        case TXN_UNDOING:
-        case TXN_FORWARD:
-                if (j->attempts < JOB_ATTEMPTS_MAX)
-                        return begin_attempt(t, "recover");
-                explain_unit_end(t);
-                break;
-        case TXN_STUCK:
-                if (j->recover) {
-                        j->recover = false;
-                        return begin_attempt(t, "retry");
-                }
-                break;
-        default:
-                break;
-        }
+        if (state == TXN_EMPTY && !t->error)
+                (void) fail(&t->error, -EIO, "see \"journalctl -u %s\"", t->unit);
         finish_run(t, state, reason ?: t->error);
 }
 
 static void start_job_unit(JobRun *t) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
         _cleanup_free_ char *why = NULL;
-        int r = job_unit_message(t->manager->bus, t->job, t->verb, &message);
+        int r = job_unit_message(t->store->bus, t->job, t->verb, &message);
 
         if (r >= 0)
-                r = unit_call(t->manager->bus, message, t->unit, START_USEC, NULL, &why);
+                r = unit_call(t->store->bus, message, t->unit, START_USEC, NULL, &why);
         t->starting = r == -EEXIST && t->exists_retries++ < EXISTS_RETRIES_MAX;
         if (t->starting) {
                 /* PID 1 has not released the previous unit; a failed one that nobody collects must be reset. */
@@ -245,47 +224,39 @@ static int watch_job_unit(JobRun *t) {
         r = sd_bus_path_encode(SYSTEMD_PATH "/unit", t->unit, &path);
         if (r < 0)
                 return r;
-        return sd_bus_match_signal_async(t->manager->bus, &t->properties_slot, SYSTEMD_SERVICE, path,
+        return sd_bus_match_signal_async(t->store->bus, &t->properties_slot, SYSTEMD_SERVICE, path,
                                          "org.freedesktop.DBus.Properties", "PropertiesChanged", on_properties_changed,
                                          NULL, t);
 }
 
-int job_run_begin(Manager *m, Job *j, JobRunEnded *ended) {
+int job_run_begin(JobStore *s, Job *j, JobRunEnded *ended, void *userdata, JobRun **ret) {
         _cleanup_(job_run_freep) JobRun *t = calloc(1, sizeof(JobRun));
         int r;
 
         if (!t)
                 return -ENOMEM;
-        *t = (JobRun){ .manager = m, .job = j, .ended = ended, .unit = job_unit_name(j) };
+        *t = (JobRun){ .store = s, .job = j, .ended = ended, .userdata = userdata, .unit = job_unit_name(j) };
         if (!t->unit)
                 return -ENOMEM;
         r = watch_job_unit(t); /* before anything is asked: no change can be missed */
         if (r < 0)
                 return r;
 
-        m->run = TAKE_PTR(t);
-        arm_run_timer(m->run, 0);
+        arm_run_timer(t, 0);
+        *ret = TAKE_PTR(t);
         return 0;
 }
 
-Job *job_run_job(const JobRun *t) {
-        return t->job;
-}
-
 void job_run_cancel(JobRun *t) {
-        _cleanup_free_ char *reason = NULL;
         TxnState state = TXN_EMPTY;
 
-        /* What goes back already is not disturbed, and what is beyond the commit only goes forward; the last run of an
-         * installer ends. */
-        if (job_log_state(t->job, t->manager->jobs_dir, &state, &reason, NULL) >= 0 &&
-            (state == TXN_UNDOING || (state == TXN_FORWARD && !streq(t->job->kind->name, "grow")) ||
-             state >= TXN_SUCCEEDED))
+        if (!t->alive) /* decide_from_log() heeds the request */
                 return;
-        if (!t->alive)
-                return; /* decide_from_log() heeds it */
-        if (streq(t->verb, "recover") || streq(t->verb, "retry") || t->job->revert)
+
+        (void) (job_log_state(t->job, t->store->dir, &state, NULL, NULL) < 0);
+        if (!job_cancel_stops_unit(t->job, state, t->verb))
                 return;
-        (void) sd_bus_call_method_async(t->manager->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
-                                        "StopUnit", NULL, NULL, "ss", t->unit, "replace");
+
+        (void) sd_bus_call_method_async(t->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StopUnit",
+                                        NULL, NULL, "ss", t->unit, "replace");
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What is passed to PID 1 for each worker. The rest, which is the same for all, is in units/worker.conf. */
+#include "units.h"
 
 #include <inttypes.h>
 
+#include "basic/config.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "manager-internal.h"
 #include "systemd/unit-io.h"
 #include "systemd/unit-properties.h"
 
@@ -122,4 +122,21 @@ int probe_unit_message(sd_bus *bus, const char *id, const char *request, const c
         unit_property(&p, "TimeoutStartUSec", "t", PROBE_USEC);
         unit_property_writable(&p, NULL);
         return unit_properties_close(&p, ret);
+}
+
+static void ask_systemd(sd_bus *bus, const char *method, const char *unit) {
+        (void) sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method, NULL, NULL,
+                                        "ss", unit, "replace");
+}
+
+void start_recovery_timer(sd_bus *bus) {
+        ask_systemd(bus, "StartUnit", "dhetcd-recover.timer");
+}
+
+/* The administrator's own unit, if there is one: contrib/notify. What it still reports of the job is out of date. */
+void start_notify_unit(sd_bus *bus, const Job *j) {
+        _cleanup_free_ char *unit = format("dhetcd-notify@%s.service", j->id);
+
+        if (unit)
+                ask_systemd(bus, "RestartUnit", unit);
 }

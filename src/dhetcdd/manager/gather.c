@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* "systemctl start dhetcd-add@A dhetcd-add@B" is one job, though PID 1 starts a unit for each, and each asks for its
- * own node. The first one's job is not begun for a moment, in which the others join it. Then PID 1 is asked: a unit
- * that is being started and has not asked yet is waited for, and the nodes are put in the order in which their units
- * were started. */
+#include "gather.h"
 
 #include "basic/error.h"
+#include "basic/event.h"
 #include "basic/names.h"
 #include "basic/node-name.h"
-#include "manager-internal.h"
 #include "systemd/unit-run.h"
 
 #define GATHER_USEC USEC_PER_SEC
@@ -20,20 +17,20 @@
 #define SUFFIX ".service"
 
 /* That others may join; NULL: none, or it was canceled. */
-static Job *gathering_job(const Manager *m) {
-        for (size_t i = 0; i < m->queue.n; i++)
-                if (m->queue.jobs[i]->gathers && m->queue.jobs[i]->state == JOB_QUEUED)
-                        return m->queue.jobs[i];
+static Job *gathering_job(const Gather *g) {
+        for (size_t i = 0; i < g->store->queue.n; i++)
+                if (g->store->queue.jobs[i]->gathers && g->store->queue.jobs[i]->state == JOB_QUEUED)
+                        return g->store->queue.jobs[i];
         return NULL;
 }
 
 /* On disk first, where the worker reads them. *nodes are then those that the job had. */
-static int set_nodes(const Manager *m, Job *j, char ***nodes, char **reterr) {
+static int set_nodes(const Gather *g, Job *j, char ***nodes, char **reterr) {
         char **old = j->nodes;
         int r;
 
         j->nodes = *nodes;
-        r = job_save(j, m->jobs_dir, reterr);
+        r = job_save(j, g->store->dir, reterr);
         if (r < 0)
                 j->nodes = old;
         else
@@ -58,7 +55,7 @@ static void sort(char **nodes, uint32_t *ids, size_t n) {
 }
 
 /* Returns the address of the node that a unit of ours is about, or its name if the unit has not asked yet. */
-static char *node_of_unit(const Manager *m, const char *unit) {
+static char *node_of_unit(const Gather *g, const char *unit) {
         size_t n = strlen(unit), prefix = strlen(PREFIX), suffix = strlen(SUFFIX);
         _cleanup_free_ char *instance = NULL;
 
@@ -70,49 +67,50 @@ static char *node_of_unit(const Manager *m, const char *unit) {
                 return NULL;
 
         node_name_from_instance(instance);
-        return strdup(json_get_string(m->instances, instance) ?: instance);
+        return strdup(json_get_string(g->instances, instance) ?: instance);
 }
 
-static void remember_instance(Manager *m, const JobRequest *q) {
+static void remember_instance(Gather *g, const JobRequest *q) {
         if (!q->gather || !q->instance)
                 return;
 
-        if (!m->instances || json_object_size(m->instances) >= INSTANCES_MAX) {
-                json_decref(m->instances);
-                m->instances = json_object();
+        if (!g->instances || json_object_size(g->instances) >= INSTANCES_MAX) {
+                json_decref(g->instances);
+                g->instances = json_object();
         }
-        (void) json_object_set_new(m->instances, q->instance, json_string(q->nodes[0]));
+        (void) json_object_set_new(g->instances, q->instance, json_string(q->nodes[0]));
 }
 
-static bool is_of_open_job(const Manager *m, const char *node) {
-        for (size_t i = 0; i < m->queue.n; i++)
-                if (job_state_is_open(m->queue.jobs[i]->state) && strv_contains(m->queue.jobs[i]->nodes, node))
+static bool is_of_open_job(const Gather *g, const char *node) {
+        for (size_t i = 0; i < g->store->queue.n; i++)
+                if (job_state_is_open(g->store->queue.jobs[i]->state) &&
+                    strv_contains(g->store->queue.jobs[i]->nodes, node))
                         return true;
         return false;
 }
 
 /* Whether all that PID 1 starts have asked, or it does not say; *ids are those of the job's nodes. */
-static bool read_units(const Manager *m, const Job *j, uint32_t *ids, char **reterr) {
+static bool read_units(const Gather *g, const Job *j, uint32_t *ids, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL, *reply = NULL;
         const char *name, *type, *skip;
         bool all = true;
         uint32_t id;
-        int r = sd_bus_message_new_method_call(m->bus, &call, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+        int r = sd_bus_message_new_method_call(g->store->bus, &call, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                                "ListUnitsByPatterns");
 
         if (r >= 0)
                 r = sd_bus_message_append(call, "asas", 0, 1, PREFIX "*" SUFFIX);
         if (r >= 0)
-                r = unit_call(m->bus, call, PREFIX, ASK_USEC, &reply, reterr);
+                r = unit_call(g->store->bus, call, PREFIX, ASK_USEC, &reply, reterr);
         if (r >= 0)
                 r = sd_bus_message_enter_container(reply, 'a', "(ssssssouso)");
         while (r >= 0 && sd_bus_message_read(reply, "(ssssssouso)", &name, &skip, &skip, &skip, &skip, &skip, &skip,
                                              &id, &type, &skip) > 0) {
-                _cleanup_free_ char *node = streq(type, "start") ? node_of_unit(m, name) : NULL;
+                _cleanup_free_ char *node = streq(type, "start") ? node_of_unit(g, name) : NULL;
 
                 if (!node)
                         continue;
-                all = all && is_of_open_job(m, node);
+                all = all && is_of_open_job(g, node);
                 for (size_t i = 0; j->nodes[i]; i++)
                         if (streq(j->nodes[i], node))
                                 ids[i] = id;
@@ -120,52 +118,52 @@ static bool read_units(const Manager *m, const Job *j, uint32_t *ids, char **ret
         return all;
 }
 
-static int arm_gather_timer(Manager *m, uint64_t usec);
+static int arm_gather_timer(Gather *g, uint64_t usec);
 
 static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         _cleanup_free_ char *error = NULL;
         _cleanup_strv_ char **nodes = NULL;
         uint32_t ids[JOB_NODES_MAX];
-        Manager *m = userdata;
-        Job *j = gathering_job(m);
+        Gather *g = userdata;
+        Job *j = gathering_job(g);
 
         for (size_t i = 0; i < JOB_NODES_MAX; i++)
                 ids[i] = UINT32_MAX;
-        if (!j || (!read_units(m, j, ids, &error) && now_real() < j->queued_usec + GATHER_MAX_USEC &&
-                   arm_gather_timer(m, AGAIN_USEC) >= 0))
+        if (!j || (!read_units(g, j, ids, &error) && now_real() < j->queued_usec + GATHER_MAX_USEC &&
+                   arm_gather_timer(g, AGAIN_USEC) >= 0))
                 return 0;
         nodes = strv_length(j->nodes) > 1 ? strv_copy(j->nodes) : NULL;
         if (nodes) {
                 sort(nodes, ids, strv_length(nodes));
-                if (set_nodes(m, j, &nodes, &error) < 0)
+                if (set_nodes(g, j, &nodes, &error) < 0)
                         log_event(EVENT_JOB_NOTE, LOG_WARNING, &(EventContext){ .job = j->id },
                                   "The nodes of job %s are added in the order in which they were requested: %s", j->id,
                                   error ?: "out of memory");
         }
         j->gathers = false;
-        manager_kick(m);
+        store_wake(g->store);
         return 0;
 }
 
-static int arm_gather_timer(Manager *m, uint64_t usec) {
-        m->gather_source = sd_event_source_unref(m->gather_source);
-        return sd_event_add_time(m->event, &m->gather_source, CLOCK_BOOTTIME, now_boot() + usec, 50 * USEC_PER_MSEC,
-                                 on_gather_timer, m);
+static int arm_gather_timer(Gather *g, uint64_t usec) {
+        g->timer = sd_event_source_unref(g->timer);
+        return sd_event_add_time(g->store->event, &g->timer, CLOCK_BOOTTIME, now_boot() + usec, 50 * USEC_PER_MSEC,
+                                 on_gather_timer, g);
 }
 
 /* ---- the beginning ---- */
 
-void manager_gather_begin(Manager *m, Job *j) {
-        j->gathers = !gathering_job(m) && arm_gather_timer(m, GATHER_USEC) >= 0;
+void gather_begin(Gather *g, Job *j) {
+        j->gathers = !gathering_job(g) && arm_gather_timer(g, GATHER_USEC) >= 0;
 }
 
-int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr) {
+int gather_join(Gather *g, const JobRequest *q, uid_t uid, Job **ret, char **reterr) {
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_free_ char *text = NULL;
-        Job *j = gathering_job(m);
+        Job *j = gathering_job(g);
         int r = 0;
 
-        remember_instance(m, q);
+        remember_instance(g, q);
         if (!q->gather || !j || j->uid != uid || !json_equal(j->options, q->options) ||
             strv_length(j->nodes) + strv_length(q->nodes) > JOB_NODES_MAX)
                 return 0;
@@ -180,11 +178,16 @@ int manager_gather_join(Manager *m, const JobRequest *q, uid_t uid, Job **ret, c
                 if (r < 0)
                         return r;
         }
-        r = set_nodes(m, j, &nodes, reterr);
+        r = set_nodes(g, j, &nodes, reterr);
         if (r < 0)
                 return r;
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id },
                   "Job %s: the job now also includes etcd node %s, at the request of %s", j->id, text, j->user ?: "?");
         *ret = j;
         return 1;
+}
+
+void gather_done(Gather *g) {
+        sd_event_source_unref(g->timer);
+        json_decref(g->instances);
 }

@@ -1,58 +1,22 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Reads and authorizes requests. Everything that is wrong is said here, before anybody is asked for a password and
- * before a job is made. What a job runs with is fixed now: a later edit of the configuration changes no job that waits.
- */
+#include "request.h"
 
+#include "basic/config.h"
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/node-name.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "dhetcdd/v0/v0.h"
+#include "dhetcdd/v0/v0-records.h"
 #include "disk/own-address.h"
 #include "kinds/kinds.h"
-#include "manager-internal.h"
+#include "reply.h"
+#include "systemd/polkit.h"
 
 #define WAIT_TIMEOUT_MAX (366 * 86400 * USEC_PER_SEC)
 #define TEXT_SIZE_MAX 4096U
 #define OPTIONS_MAX 15U /* more than any kind of job has */
-
-int manager_set_error(sd_bus_error *error, int r, const char *text) {
-        const char *name = r == -EINVAL                  ? DHETCD_ERROR_REFUSED
-                           : r == -EBUSY || r == -EXFULL ? DHETCD_ERROR_BUSY
-                           : r == -ENOENT                ? DHETCD_ERROR_NO_SUCH_JOB
-                                                         : DHETCD_ERROR_FAILED;
-
-        if (!text)
-                return sd_bus_error_set_errno(error, r);
-        return sd_bus_error_set(error, name, text);
-}
-
-int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *const *nodes, const char *const *details,
-                sd_bus_message_handler_t self, sd_bus_error *error) {
-        _cleanup_free_ char *all = strv_join(nodes, " ");
-        const char *with_nodes[16] = { "nodes", all };
-        int r;
-
-        for (size_t i = 0; details && details[i] && i + 3 < ELEMENTSOF(with_nodes); i++)
-                with_nodes[i + 2] = details[i];
-        if (!all)
-                return -ENOMEM;
-        r = polkit_check(m->polkit, message, action, with_nodes, self, m, error);
-        return r > 0 ? 0 : r == 0 ? 1 : r;
-}
-
-int manager_refuse_while_busy(const Manager *m, const char *advice, sd_bus_error *error) {
-        const Job *ahead = manager_running_job(m) ?: job_queue_next(&m->queue);
-        _cleanup_free_ char *what = ahead ? job_phrase(ahead->kind->doing, ahead->nodes) : NULL;
-
-        if (!ahead)
-                return 0;
-        return sd_bus_error_setf(error, DHETCD_ERROR_BUSY, "Job %s (%s) is %s; wait for it to end (dhetcd watch %s)%s",
-                                 ahead->id, what ?: "another one", job_state_to_string(ahead->state), ahead->id,
-                                 advice);
-}
 
 void job_request_done(JobRequest *q) {
         strv_free(q->nodes);
@@ -181,8 +145,9 @@ static int read_option(sd_bus_message *message, const JobKind *kind, json_t *opt
                             o->type);
 
         r = sd_bus_message_enter_container(message, 'v', type);
-        if (r >= 0)
-                r = read_option_value(message, o, &value, reterr);
+        if (r < 0)
+                return r;
+        r = read_option_value(message, o, &value, reterr);
         if (r < 0)
                 return r;
         if (!value || json_object_set_new(options, name, value) < 0)
@@ -201,8 +166,9 @@ static int read_options(sd_bus_message *message, const JobKind *kind, json_t *op
                 if (++n > OPTIONS_MAX)
                         return fail(reterr, -EINVAL, "An option is given twice");
                 r = read_option(message, kind, options, reterr);
-                if (r >= 0)
-                        r = sd_bus_message_exit_container(message);
+                if (r < 0)
+                        return r;
+                r = sd_bus_message_exit_container(message);
                 if (r < 0)
                         return r;
         }
@@ -299,7 +265,6 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         r = check_options(q->kind, q->options, reterr);
         if (r < 0)
                 return r;
-        q->wait = q->kind->queues && !json_is_false(json_object_get(q->options, "wait"));
         q->gather = json_is_true(json_object_get(q->options, "gather"));
         q->instance = copy_or_null(json_get_string(q->options, "instance"));
         (void) json_object_del(q->options, "gather");
@@ -332,12 +297,31 @@ int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error 
         int r;
 
         r = sd_bus_message_rewind(message, true);
-        if (r >= 0)
-                r = sd_bus_message_read_basic(message, 's', &name);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read_basic(message, 's', &name);
         if (r < 0)
                 return r;
         kind = job_kind_from_string(name);
         if (!kind)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Unknown kind of job '%s'", SHORT(name));
         return job_request_read(message, kind, ret, error);
+}
+
+/* Root would read the file for the caller, and run etcd on it. */
+int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, char **reterr) {
+        const char *name = json_get_string(q->options, "from-snapshot");
+        uid_t uid;
+        int r;
+
+        if (!name || *name != '/' || q->kind->any_backup_path)
+                return 0;
+
+        r = polkit_caller_uid(message, &uid);
+        if (r < 0)
+                return r;
+        if (uid != 0)
+                return fail(reterr, -EINVAL,
+                            "Only root may name a backup by its file; name its job, or run the command as root");
+        return 0;
 }

@@ -1,30 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What is kept of release 0.1.0: its records, which are read and never changed, and its bus methods. Its names on the
- * command line are in cli/v0. contrib/docs/upgrading.md lists what works and what does not. */
+/* The records of release 0.1.0, which are read and never changed. Its names on the command line are in cli/v0.c.
+ * contrib/docs/upgrading.md lists what works and what does not. */
 
-#include "basic/json-util.h"
-
-typedef struct Manager Manager;
-
-/* v0-records.c */
+#include "protocol/job-view.h"
+#include "protocol/schedule.h"
 
 /* Returns whether JOBS-DIR/ID holds a job of 0.1.0. Such a job is never queued, run or pruned. */
 bool v0_is_job(const char *jobs_dir, const char *id);
 
-/* Returns such a job as job_view() would, with "release": "0.1.0" and with "backups", one for each node that was
- * begun. NULL on OOM. */
-json_t *v0_job_view(const char *jobs_dir, const char *id);
+/* As job_view_build(), for such a job. */
+int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) _must_check_;
 
 /* Where the option "from-snapshot" names such a job, replaces it by the path of the job's newest backup. */
 int v0_resolve_backup(const char *jobs_dir, json_t *options, char **reterr) _must_check_;
 
 /* Replaces those entries of add_timers_read() that are schedules of 0.1.0 by their records. */
-int v0_complete_schedules(json_t *schedules) _must_check_;
+int v0_complete_schedules(ScheduleList *schedules) _must_check_;
 
 /* Checks the option "policy" of a request for so many nodes, and removes it. */
 int v0_take_policy(json_t *options, size_t n_nodes, char **reterr) _must_check_;
-
-/* v0-bus.c */
-int v0_bus_register(Manager *m) _must_check_;

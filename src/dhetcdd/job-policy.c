@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job-policy.h"
+
+#include "basic/error.h"
+
+/* %s is the job ID. */
+#define STUCK_NEXT                                                                                                     \
+        "dhetcd-recover.timer retries every 5 minutes. Once the cause is fixed, \"dhetcd recover %s\" retries at once"
+
+/* ---- requests ---- */
+
+int job_check_idle(const JobQueue *q, const char *advice, char **reterr) {
+        const Job *ahead = job_queue_next(q);
+        _cleanup_free_ char *what = NULL;
+
+        if (!ahead)
+                return 0;
+
+        what = job_phrase(ahead->kind->doing, ahead->nodes);
+        return fail(reterr, -EBUSY, "Job %s (%s) is %s; wait for it to end (dhetcd watch %s)%s", ahead->id,
+                    what ?: "another one", job_state_to_string(ahead->state), ahead->id, advice);
+}
+
+/* The job that has locked this host must be the named one, and stuck. A job of another host is taken over first, so
+ * that its host does not go on with it when it comes back. */
+static int check_job_to_end(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock,
+                            char **reterr) {
+        const char *named = json_get_string(options, "job");
+        const char *backup = kind->takes_backup ? json_get_string(options, "from-snapshot") : NULL;
+        const Job *j;
+
+        if (lock->job && !job_queue_find(q, lock->job))
+                return fail(reterr, -EINVAL,
+                            "This host is locked by job %s of %s. Take it over first: dhetcd recover --takeover %s",
+                            lock->job, lock->coordinator, lock->job);
+        if (lock->job && !streq(lock->job, named))
+                return fail(
+                        reterr, -EINVAL,
+                        "This host is locked by job %s of %s. To end that job with the %s, run \"dhetcd %s %s%s%s\"",
+                        lock->job, lock->coordinator, kind->name, kind->name, SHORT(backup ?: ""), backup ? " " : "",
+                        lock->job);
+        if (!named)
+                return 0;
+
+        j = job_queue_find(q, named);
+        if (!j)
+                return fail(reterr, -EINVAL, "Job %s is unknown on this host; omit it from the command", named);
+        if (j->state != JOB_STUCK)
+                return fail(reterr, -EINVAL, "Job %s is %s, not stuck; omit it from the command", named,
+                            job_state_to_string(j->state));
+        return 0;
+}
+
+int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock, char **reterr) {
+        if (!kind->queues || json_is_false(json_object_get(options, "wait"))) {
+                int r = job_check_idle(q, kind->queues ? " or omit --no-wait" : "", reterr);
+                if (r < 0)
+                        return r;
+        }
+        if (kind->leaves_out)
+                return check_job_to_end(q, kind, options, lock, reterr);
+        return 0;
+}
+
+int job_check_rollback(const Job *j, char **reterr) {
+        if (!job_adds_members(j->kind) || j->kind->removes)
+                return fail(reterr, -EINVAL, "Job %s is a %s, which cannot be rolled back", j->id, j->kind->name);
+        if (j->taken_over_from)
+                return fail(reterr, -EINVAL,
+                            "Job %s was taken over from %s, and cannot be rolled back without that host", j->id,
+                            j->taken_over_from);
+        if (job_state_is_open(j->state))
+                return fail(reterr, -EINVAL, "Job %s is %s; run \"dhetcd cancel %s\", which rolls everything back",
+                            j->id, job_state_to_string(j->state), j->id);
+        if (j->state == JOB_STUCK)
+                return fail(reterr, -EINVAL, "Job %s is stuck; recover it first: dhetcd recover %s", j->id, j->id);
+        return 0;
+}
+
+int job_check_rollback_log(const Job *j, TxnState log, bool committed, char **reterr) {
+        if (j->state == JOB_RESCUED || log == TXN_EMPTY || log == TXN_ROLLED_BACK ||
+            (txn_state_is_final(log) && !committed))
+                return fail(reterr, -EINVAL, "Job %s is %s: there is nothing to roll back", j->id,
+                            job_state_to_string(j->state));
+        return 0;
+}
+
+/* ---- workers ---- */
+
+const Job *job_blocked_by(const JobQueue *q, const JobKind *kind, const HostLock *lock) {
+        const Job *holder = job_queue_find(q, lock->job);
+
+        return !kind->ignores_stuck && holder && holder->state == JOB_STUCK ? holder : NULL;
+}
+
+const char *job_next_verb(const Job *j, TxnState log) {
+        /* A rollback that is stuck is retried like any job, and goes on backwards from its log. */
+        if (j->revert && j->attempts == 0 && log != TXN_ROLLED_BACK && log != TXN_STUCK)
+                return "revert";
+
+        switch (log) {
+        case TXN_EMPTY:
+                return j->attempts == 0 && !j->cancel ? "run" : NULL;
+        case TXN_RUNNING:
+        case TXN_UNDOING:
+        case TXN_FORWARD:
+                return j->attempts < JOB_ATTEMPTS_MAX ? "recover" : NULL;
+        case TXN_STUCK:
+                return j->recover ? "retry" : NULL;
+        default:
+                return NULL;
+        }
+}
+
+bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb) {
+        if (j->revert || streq(verb, "recover") || streq(verb, "retry"))
+                return false;
+        return log == TXN_EMPTY || log == TXN_RUNNING || (log == TXN_FORWARD && j->kind->cancels_late);
+}
+
+bool job_queue_may_retry(const JobQueue *q) {
+        return !job_queue_next(q);
+}
+
+const char *job_follow_verb(const Job *j) {
+        if (job_state_is_open(j->state) || j->state == JOB_STUCK)
+                return NULL;
+        return j->kind->leaves_out ? "watch" : "follow";
+}
+
+/* ---- the end ---- */
+
+static JobState rollback_ending(const Job *j, const JobResult *result, char **ret_text) {
+        _cleanup_free_ char *nodes = strv_join(j->nodes, ", ");
+
+        switch (result->state) {
+        case TXN_ROLLED_BACK:
+                *ret_text = format("%s; removed from the cluster: %s", j->why_revert ?: "rolled back", nodes ?: "");
+                return JOB_ROLLED_BACK;
+        case TXN_SUCCEEDED:
+        case TXN_FAILED:
+                *ret_text = format("the job stays in effect, because the rollback was refused: %s",
+                                   result->reason ?: "see its journal");
+                return result->state == TXN_FAILED ? JOB_FAILED : JOB_SUCCEEDED;
+        default:
+                *ret_text = format("%s; when the cause is fixed, run \"dhetcd recover %s\"", result->reason ?: "stuck",
+                                   j->id);
+                return JOB_STUCK;
+        }
+}
+
+static char *success_text(const Job *j, const JobResult *result) {
+        _cleanup_free_ char *nodes = strv_join(j->nodes, ", ");
+
+        if (result->summary)
+                return strdup(result->summary);
+        return format("%s: %s", nodes ?: "nodes",
+                      result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
+}
+
+JobState job_ending(const Job *j, const JobResult *result, char **ret_text) {
+        const char *reason = result->reason;
+
+        if (j->revert)
+                return rollback_ending(j, result, ret_text);
+
+        switch (result->state) {
+        case TXN_SUCCEEDED:
+                *ret_text = success_text(j, result);
+                return JOB_SUCCEEDED;
+        case TXN_ROLLED_BACK:
+                *ret_text = strdup(reason ?: "rolled back");
+                return JOB_ROLLED_BACK;
+        case TXN_FAILED:
+                *ret_text = strdup(reason ?: "failed");
+                return JOB_FAILED;
+        case TXN_REFUSED:
+                if (j->cancel) {
+                        *ret_text = format("canceled before anything was changed (%s)", reason ?: "see its journal");
+                        return JOB_CANCELED;
+                }
+                *ret_text = strdup(reason ?: "refused by a check; nothing was changed");
+                return JOB_REFUSED;
+        case TXN_EMPTY:
+                if (j->cancel) {
+                        *ret_text = strdup("canceled before it started; nothing was changed");
+                        return JOB_CANCELED;
+                }
+                *ret_text = format("the worker exited before it started the job; nothing was changed (%s)",
+                                   reason ?: "see \"journalctl -u dhetcdd\"");
+                return JOB_REFUSED;
+        case TXN_STUCK:
+                *ret_text = format("%s. " STUCK_NEXT, reason ?: "stuck", j->id);
+                return JOB_STUCK;
+        default: /* The log is still open, and its recovery has ended too. */
+                *ret_text = format("it could be neither completed nor rolled back (%s). " STUCK_NEXT,
+                                   reason ?: "the worker exited", j->id);
+                return JOB_STUCK;
+        }
+}
+
+Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log) {
+        Job *named = job_queue_find(q, json_get_string(j->options, "job"));
+
+        if (!j->kind->leaves_out || !named || (log != TXN_SUCCEEDED && log != TXN_FAILED))
+                return NULL;
+
+        /* The stuck job may have been asked to recover meanwhile; then it waits for this one. */
+        return named->state == JOB_STUCK || named->state == JOB_RUNNING ? named : NULL;
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The daemon's decisions about jobs. These functions read no file, no clock and no bus. The order of jobs, and which
+ * are pruned, is decided in job-queue.h. */
+
+#include "disk/lock-file.h"
+#include "job-queue.h"
+
+#define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
+
+/* Returns -EBUSY if a job runs or waits; `advice` ends the sentence. */
+int job_check_idle(const JobQueue *q, const char *advice, char **reterr) _must_check_;
+
+/* Returns 0 if such a request may join the queue, -EBUSY if it would have to wait and does not, and -EINVAL if it is
+ * refused. `lock` is this host's, and has no job if the host is not locked. */
+int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock,
+              char **reterr) _must_check_;
+
+/* Returns the stuck job for which a job of this kind is refused when its turn comes, or NULL. A stuck job is not tried
+ * again while another one waits for its locks, so neither would end. */
+const Job *job_blocked_by(const JobQueue *q, const JobKind *kind, const HostLock *lock);
+
+/* For a running job that has no unit: returns the verb of the worker to start, or NULL if the job ends. */
+const char *job_next_verb(const Job *j, TxnState log);
+
+/* Returns whether canceling the job stops its unit, which was started with `verb` (NULL: by an earlier daemon). */
+bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb);
+
+typedef struct JobResult {
+        TxnState state;
+        const char *reason;  /* from the log, or why the unit failed; may be NULL */
+        const char *summary; /* the worker's own words for a success; may be NULL */
+        bool skipped_lock;   /* the job found nothing to do */
+} JobResult;
+
+/* Returns the state in which the job ends, with its text in *ret_text: NULL if memory runs out. */
+JobState job_ending(const Job *j, const JobResult *result, char **ret_text);
+
+/* Returns the stuck job that ends together with `j`, whose log has ended in this state, or NULL. */
+Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log);
+
+/* RecoverAll tries stuck jobs again unless another job, which may be about to end them, is open. */
+bool job_queue_may_retry(const JobQueue *q);
+
+/* For a job that has lost hosts: returns the verb of the worker that looks after them, or NULL while it is open. */
+const char *job_follow_verb(const Job *j);
+
+/* These return -EINVAL if the job cannot be rolled back, by its record and by its log. The worker checks the rest. */
+int job_check_rollback(const Job *j, char **reterr) _must_check_;
+int job_check_rollback_log(const Job *j, TxnState log, bool committed, char **reterr) _must_check_;

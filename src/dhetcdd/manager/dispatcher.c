@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "dispatcher.h"
+
+#include <assert.h>
+
+#include "basic/event.h"
+#include "basic/time-of-day.h"
+#include "dhetcdd/job-policy.h"
+#include "dhetcdd/job-steps.h"
+#include "lost-hosts.h"
+#include "prune.h"
+#include "run.h"
+#include "schedules.h"
+#include "transitions.h"
+
+#define PRUNE_PAUSE_USEC (50 * USEC_PER_MSEC)
+
+struct Dispatcher {
+        JobStore *store;
+        JobRun *run;                   /* of the queue's active job */
+        sd_event_source *wait_source;  /* when the next waiting job has waited too long */
+        sd_event_source *prune_source; /* when pruning continues */
+};
+
+static void dispatch(Dispatcher *d);
+
+/* Adds what the log says about a success. The result points into `scratch`. */
+static void read_success(const JobStore *s, const Job *j, JobView *scratch, JobResult *result) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        const JobStep *lock;
+        JobNotes notes;
+
+        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(scratch, records) < 0 ||
+            job_read_notes(records, &scratch->pool, &notes) < 0)
+                return;
+
+        lock = job_view_find_step(scratch, "lock");
+        result->skipped_lock = lock && streq(lock->state, "skipped");
+        result->summary = notes.summary;
+}
+
+static void end_displaced(JobStore *s, const Job *j, TxnState log) {
+        Job *stuck = job_displaced_by(&s->queue, j, log);
+        _cleanup_free_ char *text = NULL;
+
+        if (!stuck)
+                return;
+
+        text = j->kind->stuck_job_text(j->id);
+        job_end(s, stuck, JOB_RESCUED, text ?: job_state_to_string(JOB_RESCUED));
+}
+
+static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reason) {
+        _cleanup_(job_view_done) JobView scratch = {};
+        JobResult result = { .state = log, .reason = reason };
+        _cleanup_free_ char *text = NULL;
+        Dispatcher *d = userdata;
+        JobStore *s = d->store;
+        JobState state;
+
+        d->run = job_run_free(d->run);
+        s->queue.active = NULL;
+
+        if (log == TXN_SUCCEEDED)
+                read_success(s, j, &scratch, &result);
+        state = job_ending(j, &result, &text);
+
+        end_displaced(s, j, log);
+        if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
+                schedules_end(s->bus, j->nodes);
+        if (state == JOB_SUCCEEDED || state == JOB_FAILED) /* a rollback, if there was one, was refused */
+                j->revert = false;
+        job_end(s, j, state, text ?: job_state_to_string(state));
+}
+
+/* Reports to each queued job what it waits for; logs an event only when that has changed. */
+static void report_waiting(JobStore *s) {
+        const Job *ahead = job_queue_running(&s->queue);
+
+        for (size_t i = 0; ahead && i < s->queue.n; i++) {
+                Job *j = s->queue.jobs[i];
+                _cleanup_free_ char *what = job_phrase(ahead->kind->noun, ahead->nodes), *until = NULL, *text = NULL;
+
+                if (j->state != JOB_QUEUED)
+                        continue;
+                if (j->wait_timeout_usec > 0)
+                        until = time_of_day_to_string(j->queued_usec + j->wait_timeout_usec);
+                text = format("waiting for job %s (%s)%s%s; position %u in the queue", ahead->id, what ?: "running",
+                              until ? ", until " : "", until ?: "", job_queue_position(&s->queue, j));
+                if (!text || streq(j->text, text))
+                        continue;
+                log_event(EVENT_JOB_WAITING, LOG_INFO, &(EventContext){ .job = j->id }, "Job %s: %s", j->id, text);
+                store_set_job(s, j, JOB_QUEUED, text);
+        }
+}
+
+/* Caller frees; NULL on OOM. */
+static char *present_text(const Job *j) {
+        _cleanup_free_ char *what = job_phrase(j->kind->noun, j->nodes);
+
+        if (!what)
+                return NULL;
+        if (j->revert)
+                return format("rolling back the %s", what);
+        if (j->recover)
+                return format("recovering the %s", what);
+        if (j->cancel)
+                return format("canceling the %s", what);
+        return job_phrase(j->kind->doing, j->nodes);
+}
+
+static bool end_behind_stuck(JobStore *s, Job *j) {
+        _cleanup_(host_lock_done) HostLock lock = {};
+        _cleanup_free_ char *text = NULL;
+        const Job *stuck;
+
+        if (host_lock_read(&lock, NULL) <= 0)
+                return false;
+
+        stuck = job_blocked_by(&s->queue, j->kind, &lock);
+        if (!stuck)
+                return false;
+
+        text = format("job %s is stuck, and its hosts are locked; recover it first: dhetcd recover %s", stuck->id,
+                      stuck->id);
+        job_end(s, j, JOB_REFUSED, text ?: "another job is stuck");
+        return true;
+}
+
+/* Lets a worker do what is due, after checking the log; or ends the job. */
+static void advance(Dispatcher *d, Job *j) {
+        JobStore *s = d->store;
+        _cleanup_free_ char *text = NULL;
+        bool begun = j->state != JOB_QUEUED;
+        int r;
+
+        if (!begun && end_behind_stuck(s, j))
+                return;
+        if (!begun)
+                follow_lost_hosts(s); /* it may be about such a host */
+        text = present_text(j);
+        store_set_job(s, j, JOB_RUNNING, text ?: "running");
+        r = job_run_begin(s, j, on_run_ended, d, &d->run);
+        if (r >= 0) {
+                s->queue.active = j;
+                return;
+        }
+        if (!store_has_bus(s))
+                return;
+        free(text);
+        text = format("its worker could not be started: %s", strerror(-r));
+        job_end(s, j, begun ? JOB_STUCK : JOB_REFUSED, text ?: strerror(-r));
+}
+
+static int on_wait_over(sd_event_source *source, uint64_t usec, void *userdata) {
+        dispatch(userdata);
+        return 0;
+}
+
+/* Not store_wake(): a deferred source that enables itself again always runs before the bus, and the bus daemon
+ * closes a new connection that is not served. If the timer cannot be set, the next change of a job continues. */
+static void prune_later(Dispatcher *d) {
+        d->prune_source = sd_event_source_unref(d->prune_source);
+        (void) sd_event_add_time(d->store->event, &d->prune_source, CLOCK_BOOTTIME, now_boot() + PRUNE_PAUSE_USEC,
+                                 USEC_PER_MSEC, on_wait_over, d);
+}
+
+static void end_expired(Dispatcher *d) {
+        uint64_t next;
+        Job *j;
+
+        while ((j = job_queue_expired(&d->store->queue, now_real(), &next))) {
+                _cleanup_free_ char *text =
+                        format("timed out after %llu s in the queue; nothing was changed. It was %s",
+                               (unsigned long long) (j->wait_timeout_usec / USEC_PER_SEC), j->text);
+
+                job_end(d->store, j, JOB_REFUSED, text ?: "timed out in the queue");
+        }
+        d->wait_source = sd_event_source_unref(d->wait_source);
+        if (next != UINT64_MAX)
+                (void) sd_event_add_time(d->store->event, &d->wait_source, CLOCK_REALTIME, next, 0, on_wait_over, d);
+}
+
+static void dispatch(Dispatcher *d) {
+        JobStore *s = d->store;
+        Job *j;
+
+        end_expired(d);
+        while (!d->run && store_has_bus(s) && (j = job_queue_next(&s->queue)) &&
+               !(j->gathers && j->state == JOB_QUEUED))
+                advance(d, j);
+        report_waiting(s);
+        if (prune_jobs(s))
+                prune_later(d);
+}
+
+static int on_dispatch(sd_event_source *source, void *userdata) {
+        dispatch(userdata);
+        return 0;
+}
+
+void dispatcher_cancel(Dispatcher *d, Job *j) {
+        _cleanup_free_ char *text = NULL;
+        JobStore *s = d->store;
+
+        assert(job_state_is_open(j->state));
+
+        if (j->state == JOB_QUEUED)
+                return job_end(s, j, JOB_CANCELED, "canceled while it was queued; nothing was changed");
+
+        j->cancel = true;
+        text = format("canceling: %s", j->text);
+        store_set_job(s, j, JOB_RUNNING, text ?: "canceling");
+        if (s->queue.active == j)
+                job_run_cancel(d->run);
+}
+
+int dispatcher_new(JobStore *store, Dispatcher **ret) {
+        _cleanup_free_ Dispatcher *d = calloc(1, sizeof(Dispatcher));
+        int r;
+
+        if (!d)
+                return -ENOMEM;
+        d->store = store;
+
+        r = sd_event_add_defer(store->event, &store->wake_source, on_dispatch, d);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(d);
+        return 0;
+}
+
+Dispatcher *dispatcher_free(Dispatcher *d) {
+        if (!d)
+                return NULL;
+
+        job_run_free(d->run);
+        sd_event_source_unref(d->wait_source);
+        sd_event_source_unref(d->prune_source);
+        free(d);
+        return NULL;
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Runs the queue: gives one job at a time a worker, ends it with the result of its log, and has old jobs pruned. */
+
+#include "store.h"
+
+typedef struct Dispatcher Dispatcher;
+
+int dispatcher_new(JobStore *store, Dispatcher **ret) _must_check_;
+Dispatcher *dispatcher_free(Dispatcher *d);
+
+void dispatcher_cancel(Dispatcher *d, Job *j); /* the job is open */

@@ -1,0 +1,307 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job-methods.h"
+
+#include "basic/error.h"
+#include "basic/event.h"
+#include "dhetcdd/job-policy.h"
+#include "dhetcdd/v0/v0-records.h"
+#include "lost-hosts.h"
+#include "reply.h"
+#include "takeover.h"
+#include "transitions.h"
+#include "view-methods.h"
+
+static int add_job(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr) {
+        _cleanup_(job_freep) Job *owned = NULL;
+        int r;
+
+        r = job_new(q->kind, q->nodes, q->options, uid, &owned);
+        if (r < 0)
+                return r;
+        r = job_enqueue(&m->store, owned, reterr);
+        if (r < 0)
+                return r;
+        *ret = TAKE_PTR(owned);
+        if (q->gather)
+                gather_begin(&m->gather, *ret);
+        STRV_FOREACH (warning, q->warnings)
+                log_event(EVENT_SETTING_IGNORED, LOG_WARNING, &(EventContext){ .job = (*ret)->id }, "%s", *warning);
+        return 0;
+}
+
+static int admit(const JobStore *s, const JobRequest *q, char **reterr) {
+        _cleanup_(host_lock_done) HostLock lock = {};
+
+        if (q->kind->leaves_out) {
+                int r = host_lock_read(&lock, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return job_admit(&s->queue, q->kind, q->options, &lock, reterr);
+}
+
+static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, char **reterr) {
+        uid_t uid;
+        int r;
+
+        r = job_request_check_backup_path(message, q, reterr);
+        if (r < 0)
+                return r;
+        r = polkit_caller_uid(message, &uid);
+        if (r < 0)
+                return r;
+        r = job_request_window(q->options, reterr);
+        if (r < 0)
+                return r;
+
+        r = gather_join(&m->gather, q, uid, ret, reterr);
+        if (r != 0)
+                return r;
+
+        r = admit(&m->store, q, reterr);
+        if (r < 0)
+                return r;
+        r = v0_resolve_backup(m->store.dir, q->options, reterr);
+        if (r < 0)
+                return r;
+
+        return add_job(m, q, uid, ret, reterr);
+}
+
+int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus_message_handler_t self,
+                      sd_bus_error *error) {
+        _cleanup_free_ char *why = NULL;
+        Job *j;
+        int r;
+
+        r = manager_ask(m, message, q->kind->action, q->nodes,
+                        (const char *const[]){ "kind", q->kind->name, "job", json_get_string(q->options, "job") ?: "",
+                                               "dir", json_get_string(q->options, "installer-dir") ?: "", "old",
+                                               json_get_string(q->options, "old") ?: "", NULL },
+                        self, error);
+        if (r != 0)
+                return r;
+
+        r = accept_request(m, message, q, &j, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+
+        return sd_bus_reply_method_return(message, "s", j->id);
+}
+
+int manager_method_start_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(job_request_done) JobRequest q = {};
+        int r;
+
+        r = job_request_read_any(message, &q, error);
+        if (r < 0)
+                return r;
+        return manager_start_job(userdata, message, &q, manager_method_start_job, error);
+}
+
+/* The question whether somebody may do that with a job, in words that fit what it does. */
+static int check_job(Manager *m, sd_bus_message *message, const char *action, const Job *j, const char *verb,
+                     sd_bus_message_handler_t self, sd_bus_error *error) {
+        _cleanup_free_ char *text =
+                format("Authentication is required to %s job $(job) (%s $(nodes)).", verb, j->kind->doing);
+
+        return text ? manager_ask(m, message, action, j->nodes,
+                                  (const char *const[]){ "job", j->id, POLKIT_MESSAGE, text, NULL }, self, error)
+                    : -ENOMEM;
+}
+
+/* Whoever requested a job may cancel it with the same right; anybody else needs the right to roll back. */
+static const char *action_to_cancel(const Job *j, uid_t uid) {
+        return uid == j->uid ? j->kind->action : POLKIT_ROLLBACK;
+}
+
+int manager_method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        Manager *m = userdata;
+        uid_t uid;
+        Job *j;
+        int r;
+
+        r = manager_find_job(m, message, &j, error);
+        if (r < 0)
+                return r;
+        r = polkit_caller_uid(message, &uid);
+        if (r < 0)
+                return r;
+        r = check_job(m, message, action_to_cancel(j, uid), j, "cancel", manager_method_cancel_job, error);
+        if (r != 0)
+                return r;
+
+        if (!job_state_is_open(j->state))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s has already ended: %s", j->id,
+                                         job_state_to_string(j->state));
+        if (j->revert)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is already being rolled back", j->id);
+        dispatcher_cancel(m->dispatcher, j);
+        return sd_bus_reply_method_return(message, NULL);
+}
+
+static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = job_check_rollback(j, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+        r = job_read_log(j, m->store.dir, &records, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+        r = job_check_rollback_log(j, txn_state_of(records), txn_was_committed(records), &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+        return 0;
+}
+
+int manager_method_rollback_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_free_ char *user = NULL, *why = NULL;
+        Manager *m = userdata;
+        int r, force;
+        uid_t uid;
+        Job *j;
+
+        r = manager_find_job(m, message, &j, error);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read_basic(message, 'b', &force);
+        if (r < 0)
+                return r;
+        r = manager_ask(m, message, POLKIT_ROLLBACK, j->nodes, (const char *const[]){ "job", j->id, NULL },
+                        manager_method_rollback_job, error);
+        if (r != 0)
+                return r;
+
+        r = refuse_rollback(m, j, error);
+        if (r < 0)
+                return r;
+        r = polkit_caller_uid(message, &uid);
+        if (r < 0)
+                return r;
+        user = user_name(uid);
+        why = user ? format("requested by %s", user) : NULL;
+        if (!why || json_object_set_new(j->options, "force", json_boolean(force)) < 0)
+                return -ENOMEM;
+        r = job_request_rollback(&m->store, j, why);
+        if (r < 0)
+                return r;
+        return sd_bus_reply_method_return(message, NULL);
+}
+
+int manager_answer_recover_job(Manager *m, sd_bus_message *message, bool has_without, sd_bus_message_handler_t self,
+                               sd_bus_error *error) {
+        const char *without = "";
+        Job *j;
+        int r;
+
+        r = manager_find_job(m, message, &j, error);
+        if (r < 0)
+                return r;
+        r = has_without ? sd_bus_message_read_basic(message, 's', &without) : 0;
+        if (r < 0)
+                return r;
+        r = check_job(m, message, POLKIT_ROLLBACK, j, "recover", self, error);
+        if (r != 0)
+                return r;
+
+        if (*without && address_check(without) < 0)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not an IP address", SHORT(without));
+        if (j->state == JOB_STUCK)
+                job_request_recovery(&m->store, j, /* retry= */ false, *without ? without : NULL);
+        else if (*without && j->state == JOB_RUNNING)
+                return sd_bus_error_setf(
+                        error, DHETCD_ERROR_REFUSED,
+                        "Job %s is still trying to reach its hosts; a host can be left out only when the job is stuck",
+                        j->id);
+        else if (j->state != JOB_RUNNING)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is %s: there is nothing to recover",
+                                         j->id, job_state_to_string(j->state));
+        return sd_bus_reply_method_return(message, NULL);
+}
+
+int manager_method_recover_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        return manager_answer_recover_job(userdata, message, /* has_without= */ true, manager_method_recover_job,
+                                          error);
+}
+
+/* For dhetcd-recover.service: what is stuck is tried again for a short while, unless another job, a rescue perhaps, is
+ * at work; and hosts that a job has ended without are probed. What is open goes on by itself. The answer is all
+ * that is worth waiting for. */
+int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_handler_t self, char ***ret_running,
+                        sd_bus_error *error) {
+        _cleanup_strv_ char **running = NULL;
+        _cleanup_strv_ char **nodes = NULL; /* of all that are stuck */
+        bool retry;
+        int r;
+
+        for (size_t i = 0; i < m->store.queue.n; i++)
+                STRV_FOREACH (node, m->store.queue.jobs[i]->nodes)
+                        if (m->store.queue.jobs[i]->state == JOB_STUCK && strv_append(&nodes, *node) < 0)
+                                return -ENOMEM;
+
+        r = manager_ask(
+                m, message, POLKIT_ROLLBACK, nodes,
+                (const char *const[]){ POLKIT_MESSAGE, "Authentication is required to retry all stuck jobs.", NULL },
+                self, error);
+        if (r != 0)
+                return r;
+
+        retry = job_queue_may_retry(&m->store.queue);
+        for (size_t i = 0; i < m->store.queue.n; i++)
+                if (retry && m->store.queue.jobs[i]->state == JOB_STUCK)
+                        job_request_recovery(&m->store, m->store.queue.jobs[i], /* retry= */ true, NULL);
+        follow_lost_hosts(&m->store);
+        for (size_t i = 0; i < m->store.queue.n; i++)
+                if (m->store.queue.jobs[i]->state == JOB_RUNNING &&
+                    strv_append(&running, m->store.queue.jobs[i]->id) < 0)
+                        return -ENOMEM;
+        *ret_running = TAKE_PTR(running);
+        return 0;
+}
+
+int manager_method_recover_all(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_strv_ char **running = NULL;
+        _cleanup_json_ json_t *list = NULL;
+        int r;
+
+        r = manager_recover_all(userdata, message, manager_method_recover_all, &running, error);
+        if (r != 0)
+                return r;
+        list = json_from_strv(running);
+        return manager_reply_json(message, list);
+}
+
+int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_free_ char *text = NULL;
+        Manager *m = userdata;
+        const Job *known;
+        const char *id;
+        int r;
+
+        r = manager_read_first(message, &id);
+        if (r < 0)
+                return r;
+        if (!job_id_is_valid(id))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not a valid job ID", SHORT(id));
+        known = job_queue_find(&m->store.queue, id);
+        if (!known) {
+                r = takeover_read_plan(id, &plan, &text);
+                if (r < 0)
+                        return manager_set_error(error, r, error_text(text, r));
+        }
+        r = manager_ask(m, message, POLKIT_ROLLBACK, known ? known->nodes : plan.job.nodes,
+                        (const char *const[]){ "job", id, NULL }, manager_method_take_over, error);
+        if (r != 0)
+                return r;
+
+        r = takeover_request(&m->store, id, &text);
+        if (r < 0)
+                return manager_set_error(error, r, error_text(text, r));
+
+        return sd_bus_reply_method_return(message, NULL);
+}

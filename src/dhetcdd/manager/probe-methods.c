@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "probe-methods.h"
+
+#include "basic/names.h"
+#include "basic/node-name.h"
+#include "dhetcdd/v0/v0-records.h"
+#include "reply.h"
+
+int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        ProbeRequest request = { .doctor = streq(sd_bus_message_get_member(message), "Examine") };
+        Manager *m = userdata;
+        int r;
+
+        r = manager_ask_to_inspect(m, message, manager_method_probe, error);
+        if (r != 0)
+                return r;
+
+        return probe_begin(&m->probes, message, &request, error);
+}
+
+int manager_method_resolve(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        Manager *m = userdata;
+        const char *name;
+        int member, r;
+
+        r = manager_ask_to_inspect(m, message, manager_method_resolve, error);
+        if (r != 0)
+                return r;
+
+        r = sd_bus_message_rewind(message, true);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read(message, "sb", &name, &member);
+        if (r < 0)
+                return r;
+        if (!node_name_is_valid(name))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "'%s' is not a valid name", SHORT(name));
+
+        return probe_begin(&m->probes, message, &(ProbeRequest){ .resolve = name, .member = member }, error);
+}
+
+int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(job_request_done) JobRequest q = {};
+        _cleanup_free_ char *why = NULL;
+        Manager *m = userdata;
+        int r;
+
+        r = manager_ask_to_inspect(m, message, manager_method_plan, error);
+        if (r != 0)
+                return r;
+
+        r = job_request_read_any(message, &q, error);
+        if (r < 0)
+                return r;
+        if (!q.kind->previews)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "No plan can be shown for %s", q.kind->name);
+
+        r = job_request_window(q.options, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+        r = job_request_check_backup_path(message, &q, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+        r = v0_resolve_backup(m->store.dir, q.options, &why);
+        if (r < 0)
+                return manager_set_error(error, r, why);
+
+        return probe_begin(&m->probes, message,
+                           &(ProbeRequest){ .kind = q.kind->name, .nodes = q.nodes, .options = q.options }, error);
+}

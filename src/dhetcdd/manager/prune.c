@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "prune.h"
+
+#include "basic/error.h"
+#include "basic/event.h"
+
+#define PRUNED_AT_ONCE 16U /* jobs; then calls are answered, and the watchdog is fed */
+
+bool prune_jobs(JobStore *s) {
+        _cleanup_(config_freep) Config *config = NULL;
+        Job *j;
+
+        if (config_load(NULL, &config, NULL, NULL) < 0)
+                return false; /* the next order is refused for it, with its text */
+        for (unsigned n = 0; (j = job_queue_prunable(&s->queue, config, now_real())); n++) {
+                _cleanup_free_ char *why = NULL;
+                int r;
+
+                if (n >= PRUNED_AT_ONCE)
+                        return true;
+                if (j->kind->leaves_out && job_has_lost_hosts(j, s->dir) != 0) {
+                        j->kept = true;
+                        continue;
+                }
+                r = job_check_records(j, s->dir, &why);
+                if (r < 0) {
+                        log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
+                                  "Job %s is not pruned, because one of its records cannot be read: %s", j->id,
+                                  error_text(why, r));
+                        j->kept = true;
+                        continue;
+                }
+                r = job_remove(s->dir, j->id);
+                if (r < 0)
+                        log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
+                                  "The records of job %s could not be removed: %s", j->id, strerror(-r));
+                job_queue_remove(&s->queue, j);
+        }
+        return false;
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Reads the request for a job. Everything that is wrong with it is reported here, before anybody is asked for a
+ * password. Its options are fixed now: a later edit of the configuration changes no job that waits. */
+
+#include <systemd/sd-bus.h>
+
+#include "basic/json-util.h"
+#include "protocol/job-kind.h"
+
+typedef struct JobRequest {
+        const JobKind *kind;
+        char **nodes;
+        json_t *options; /* complete: what was not said comes from the configuration */
+        char **warnings; /* of the configuration */
+        char *instance;  /* with `gather`: the name in the asking unit, if that is not the address */
+        bool gather;     /* others that ask at the same time may join */
+} JobRequest;
+void job_request_done(JobRequest *q);
+
+/* Reads nodes, options and flags from the message's current position. Sets `error` on failure. */
+int job_request_read(sd_bus_message *message, const JobKind *kind, JobRequest *ret, sd_bus_error *error);
+
+/* The same for a method that has other arguments: those of `parts`, in this order, then the flags. */
+typedef enum RequestParts {
+        REQUEST_INSTALLER_DIR = 1 << 0,
+        REQUEST_NODES = 1 << 1,
+        REQUEST_OPTIONS = 1 << 2,
+} RequestParts;
+int job_request_read_parts(sd_bus_message *message, const JobKind *kind, RequestParts parts, JobRequest *ret,
+                           sd_bus_error *error);
+
+/* Reads a whole message: the job kind, then the rest as job_request_read(). */
+int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error);
+
+/* Sets "deadline" of the options from their "until" or "window", and waits no longer than it. */
+int job_request_window(json_t *options, char **reterr);
+
+/* Refuses a backup that is named by a path, unless the caller is root or the kind allows it. */
+int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, char **reterr) _must_check_;

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "schedules.h"
+
+#include "basic/names.h"
+#include "dhetcdd/v0/v0-records.h"
+#include "disk/add-timer.h"
+#include "protocol/host-methods.h"
+#include "protocol/host-requests.h"
+
+#define SET_TIMEOUT (120 * USEC_PER_SEC)
+
+int schedules_load(ScheduleList *ret) {
+        int r;
+
+        r = add_timers_read(ADD_TIMERS_DIR, ret);
+        if (r < 0)
+                return r;
+
+        return v0_complete_schedules(ret);
+}
+
+uint64_t schedule_next_date(sd_bus *bus, const Schedule *schedule) {
+        _cleanup_free_ char *unit = add_timer_name(schedule->nodes[0]), *path = NULL;
+        uint64_t next = 0;
+
+        if (!unit || sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) < 0 ||
+            sd_bus_get_property_trivial(bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Timer",
+                                        "NextElapseUSecRealtime", NULL, 't', &next) < 0 ||
+            next == UINT64_MAX)
+                return 0;
+        return next;
+}
+
+static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = userdata;
+        const sd_bus_error *e = sd_bus_message_get_error(reply);
+
+        if (message)
+                (void) (e ? sd_bus_reply_method_error(message, e) : sd_bus_reply_method_return(message, NULL));
+        return 0;
+}
+
+int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, const Schedule *schedule) {
+        _cleanup_json_ json_t *request =
+                set_timer_request_write(&(SetTimerRequest){ .node = node, .schedule = schedule });
+        _cleanup_free_ char *text = request ? json_to_text(request, JSON_COMPACT) : NULL;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r;
+
+        if (!text)
+                return -ENOMEM;
+
+        r = sd_bus_message_new_method_call(bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST, HOST_METHOD(SetTimer));
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append_basic(call, 's', text);
+        if (r < 0)
+                return r;
+        r = sd_bus_call_async(bus, NULL, call, on_set, message, SET_TIMEOUT);
+        if (r < 0)
+                return r;
+
+        sd_bus_message_ref(message); /* on_set() drops this reference */
+        return 1;
+}
+
+void schedules_end(sd_bus *bus, char *const *added) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+
+        if (schedules_load(&all) < 0)
+                return;
+
+        FOREACH_ITEM (entry, &all, items) {
+                size_t left = 0;
+
+                STRV_FOREACH (node, entry->schedule.nodes)
+                        left += !strv_contains(added, *node);
+                if (left == 0 && !entry->unreadable)
+                        (void) schedule_set_timer(bus, NULL, entry->schedule.nodes[0], NULL);
+        }
+}

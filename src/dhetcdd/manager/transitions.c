@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "transitions.h"
+
+#include "basic/error.h"
+#include "basic/event.h"
+#include "lost-hosts.h"
+#include "units.h"
+
+static const struct {
+        EventKind kind;
+        int priority;
+        const char *words;
+} endings[_JOB_STATE_MAX] = {
+        [JOB_SUCCEEDED] = { EVENT_JOB_SUCCEEDED, LOG_NOTICE, "is done" },
+        [JOB_REFUSED] = { EVENT_JOB_REFUSED, LOG_ERR, "was refused, and nothing was changed" },
+        [JOB_ROLLED_BACK] = { EVENT_JOB_ROLLED_BACK, LOG_WARNING,
+                              "was rolled back, and the etcd cluster is as it was before" },
+        [JOB_FAILED] = { EVENT_JOB_FAILED, LOG_ERR, "has failed" },
+        [JOB_STUCK] = { EVENT_JOB_STUCK, LOG_CRIT, "is stuck" },
+        [JOB_CANCELED] = { EVENT_JOB_CANCELED, LOG_NOTICE, "was canceled" },
+        [JOB_RESCUED] = { EVENT_JOB_RESCUED, LOG_NOTICE, "was ended by a rescue" },
+};
+
+void job_end(JobStore *s, Job *j, JobState state, const char *text) {
+        /* A retry that fails in the same way is logged at info level. No failed retry notifies anybody. */
+        bool again = state == JOB_STUCK && streq(text, j->stuck_text), known = state == JOB_STUCK && j->stuck_text;
+
+        if (state == JOB_STUCK) /* a host that was not booted since dhetcd was installed has not started it yet */
+                start_recovery_timer(s->bus);
+        j->ended_usec = now_real();
+        /* In the journal before the signal: who follows both has the last line when notified of the end. */
+        log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, &(EventContext){ .job = j->id },
+                  "Job %s %s: %s", j->id, endings[state].words, text);
+        if (!known) /* before it is on disk: after a crash twice rather than never */
+                start_notify_unit(s->bus, j);
+        store_set_job(s, j, state, text);
+        if (j->kind->leaves_out)
+                follow_lost_hosts(s);
+        store_wake(s);
+}
+
+int job_enqueue(JobStore *s, Job *j, char **reterr) {
+        _cleanup_free_ char *what = job_phrase(j->kind->doing, j->nodes);
+        int r, k;
+
+        if (!what)
+                return -ENOMEM;
+        if (job_queue_open(&s->queue) >= JOB_QUEUE_OPEN_MAX)
+                return fail(reterr, -EXFULL, "%u jobs are already queued; see \"dhetcd list\"", JOB_QUEUE_OPEN_MAX);
+        r = job_set_text(j, "queued");
+        if (r < 0)
+                return r;
+        r = job_save(j, s->dir, reterr);
+        if (r < 0) { /* the caller learns that there is no such job: none may turn up later */
+                k = job_remove_refused(s->dir, j->id);
+                if (k < 0)
+                        log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){ .job = j->id, .error = k },
+                                  "Job %s was not accepted, but %s/%s cannot be removed (%s), so the next start of "
+                                  "dhetcdd may run it. Remove it: rm -r %s/%s",
+                                  j->id, s->dir, j->id, strerror(-k), s->dir, j->id);
+                return r;
+        }
+        r = job_queue_add(&s->queue, j);
+        if (r < 0)
+                return r;
+
+        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id }, "Job %s: %s, requested by %s", j->id,
+                  what, j->user ?: "?");
+        store_report_job(s, j);
+        store_wake(s);
+        return 0;
+}
+
+void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) {
+        free(j->without);
+        free(j->stuck_text);
+        j->without = copy_or_null(without);
+        j->stuck_text = strdup(j->text);
+        j->retry = retry;
+        j->recover = true;
+        j->attempts = 0;
+        j->ended_usec = 0;
+        store_set_job(s, j, JOB_RUNNING, "recovering");
+        store_wake(s);
+}
+
+int job_request_rollback(JobStore *s, Job *j, const char *why) {
+        _cleanup_free_ char *copy = text_limit(why, JOB_TEXT_MAX, false), *text = format("rolling back: %s", why);
+
+        if (!copy || !text)
+                return -ENOMEM;
+        free(j->why_revert);
+        j->why_revert = TAKE_PTR(copy);
+        free(j->stuck_text);
+        j->stuck_text = NULL;
+        j->revert = true;
+        j->attempts = 0;
+        j->ended_usec = 0;
+        log_event(EVENT_JOB_REVERTING, LOG_WARNING, &(EventContext){ .job = j->id }, "Job %s is being rolled back: %s",
+                  j->id, why);
+        store_set_job(s, j, JOB_RUNNING, text);
+        store_wake(s);
+        return 0;
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The changes of a job's state that come with an event or a notification. The dispatcher acts on them in the next turn
+ * of the event loop. */
+
+#include "store.h"
+
+int job_enqueue(JobStore *s, Job *j, char **reterr) _must_check_; /* takes the job over on success */
+void job_end(JobStore *s, Job *j, JobState state, const char *text);
+
+/* For a stuck job. With `retry` it is tried only briefly, as the timer does. `without` may name a host to leave out. */
+void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without);
+
+int job_request_rollback(JobStore *s, Job *j, const char *why) _must_check_; /* of a job that has succeeded */

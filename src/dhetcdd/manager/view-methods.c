@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "view-methods.h"
+
+#include "basic/names.h"
+#include "basic/record-array.h"
+#include "dhetcdd/job-view.h"
+#include "dhetcdd/other-jobs.h"
+#include "dhetcdd/v0/v0-records.h"
+#include "reply.h"
+
+static int no_such_job(const char *id, sd_bus_error *error) {
+        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "Job '%s' was not found; see \"dhetcd list\"",
+                                 SHORT(id));
+}
+
+int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) {
+        _cleanup_(job_view_done) JobView other = {};
+        const char *id;
+        int r;
+
+        r = manager_read_first(message, &id);
+        if (r < 0)
+                return r;
+        *ret = job_queue_find(&m->store.queue, id);
+        if (*ret)
+                return 0;
+        r = other_job(id, &other);
+        if (r == -ENOENT)
+                return no_such_job(id, error);
+        if (r < 0)
+                return r;
+        if (other.release && streq(other.record.state, "stuck"))
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s: %s", id, other.record.text);
+        if (other.release)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
+                                         "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown. To remove a "
+                                         "node from the cluster: dhetcd remove ADDRESS",
+                                         id);
+        if (other.unreadable)
+                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s cannot be read: %s", id,
+                                         other.record.text);
+        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "This is %s", other.record.text);
+}
+
+static JobEntry entry_of(const JobRecord *record, const char *host, unsigned position) {
+        return (JobEntry){
+                .position = position,
+                .job = record->order.job,
+                .kind = record->order.kind,
+                .nodes = record->order.nodes,
+                .state = record->state,
+                .queued_usec = record->order.queued_usec,
+                .ended_usec = record->ended_usec,
+                .text = record->text,
+                .host = host,
+        };
+}
+
+int manager_method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(other_jobs_done) OtherJobs others = {};
+        _cleanup_(job_list_done) JobList list = {};
+        _cleanup_json_ json_t *json = NULL;
+        const Manager *m = userdata;
+        const JobQueue *q = &m->store.queue;
+        int r;
+
+        r = other_jobs_read(q, &others);
+        if (r < 0)
+                return r;
+
+        list.items = pool_calloc(&list.pool, others.n_items + q->n, sizeof(JobEntry));
+        if (!list.items)
+                return -ENOMEM;
+
+        FOREACH_ITEM (other, &others, items)
+                list.items[list.n_items++] = entry_of(&other->record, other->host, 0);
+        for (size_t i = 0; i < q->n; i++) {
+                JobRecord record = job_to_record(q->jobs[i]);
+
+                list.items[list.n_items++] = entry_of(&record, NULL, job_queue_position(q, q->jobs[i]));
+        }
+
+        json = record_write_array(job_list_type(), &list);
+        return manager_reply_json(message, json);
+}
+
+static int view_job(const JobStore *s, const char *id, JobView *ret) {
+        const Job *j = job_queue_find(&s->queue, id);
+        int r;
+
+        if (!j)
+                return other_job(id, ret);
+
+        r = job_view_build(j, s->dir, ret);
+        if (r < 0)
+                return r;
+
+        ret->position = job_queue_position(&s->queue, j);
+        return 0;
+}
+
+int manager_method_get_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(job_view_done) JobView view = {};
+        _cleanup_json_ json_t *json = NULL;
+        const Manager *m = userdata;
+        const char *id;
+        int r;
+
+        r = manager_read_first(message, &id);
+        if (r < 0)
+                return r;
+
+        r = view_job(&m->store, id, &view);
+        if (r == -ENOENT)
+                return no_such_job(id, error);
+        if (r < 0)
+                return r;
+
+        json = job_view_to_json(&view);
+        return manager_reply_json(message, json);
+}
+
+int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_free_ char *text = NULL;
+        Manager *m = userdata;
+        const char *id;
+        Job *j;
+        int r;
+
+        r = manager_ask_to_inspect(m, message, manager_method_get_changes, error);
+        if (r != 0)
+                return r;
+
+        r = manager_read_first(message, &id);
+        if (r < 0)
+                return r;
+        if (job_id_is_valid(id) && v0_is_job(m->store.dir, id))
+                return sd_bus_reply_method_return(message, "s", "{}");
+        r = manager_find_job(m, message, &j, error);
+        if (r < 0)
+                return r;
+        text = job_changes(j, m->store.dir);
+        return text ? sd_bus_reply_method_return(message, "s", text) : -ENOMEM;
+}

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job-view.h"
+
+DECLARE_RECORD_PART(JobView, foreign_job);
+DECLARE_RECORD_PART(JobView, unreadable_job);
+DECLARE_RECORD_PART(JobView, v0_job);
+
+/* clang-format off */
+DEFINE_RECORD(JobStep, job_step,
+        FIELD(step),
+        FIELD(state),
+        FIELD(started_usec, .empty = EMPTY_NULL),
+        FIELD(ended_usec, .empty = EMPTY_NULL),
+        FIELD(undo_usec, .empty = EMPTY_NULL),
+        FIELD(undone_usec, .empty = EMPTY_NULL),
+        FIELD(why, .empty = EMPTY_NULL),
+        FIELD(hosts));
+
+DEFINE_RECORD(JobHost, job_host,
+        FIELD(address, .empty = EMPTY_NULL),
+        FIELD(hostname, .empty = EMPTY_NULL),
+        FIELD(name, .empty = EMPTY_NULL),
+        FIELD(before),
+        FIELD(after, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(JobView, job_view,
+        FIELD_RECORD(record, job_record, .flat = true),
+        FIELD(host),
+        FIELD(unit),
+        FIELD(unreadable),
+        FIELD(reason, .empty = EMPTY_NULL),
+        FIELD_LIST(steps, job_step),
+        FIELD_RECORD(backup, backup_note, .empty = EMPTY_NULL),
+        FIELD(cluster_id, .empty = EMPTY_NULL),
+        FIELD_LIST(hosts, job_host),
+        FIELD_LIST(left, left_task, .empty = EMPTY_NULL),
+        FIELD_LIST(restarts, restart_note, .empty = EMPTY_NULL),
+        FIELD_LIST(voters, voter_count, .empty = EMPTY_NULL),
+        FIELD(position),
+        FIELD(release),
+        FIELD_LIST(backups, backup_note, .empty = EMPTY_OMIT));
+
+DEFINE_RECORD(JobView, foreign_job,
+        FIELD_RECORD(record.order, job_order, .flat = true),
+        FIELD(record.ended_usec, .key = "ended_usec"),
+        FIELD(record.state, .key = "state"),
+        FIELD(record.text, .key = "text"),
+        FIELD(host));
+
+DEFINE_RECORD(JobView, unreadable_job,
+        FIELD_RECORD(record.order, job_order, .flat = true),
+        FIELD(record.ended_usec, .key = "ended_usec"),
+        FIELD(record.state, .key = "state"),
+        FIELD(record.text, .key = "text"),
+        FIELD(unreadable),
+        FIELD_LIST(steps, job_step),
+        FIELD_LIST(hosts, job_host),
+        FIELD_RECORD(backup, backup_note, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(JobView, v0_job,
+        FIELD_RECORD(record, job_record, .flat = true),
+        FIELD(release),
+        FIELD(reason, .empty = EMPTY_NULL),
+        FIELD_LIST(steps, job_step),
+        FIELD_RECORD(backup, backup_note, .empty = EMPTY_NULL),
+        FIELD_LIST(backups, backup_note),
+        FIELD(cluster_id, .empty = EMPTY_NULL),
+        FIELD_LIST(hosts, job_host),
+        FIELD(position),
+        FIELD(unreadable));
+
+DEFINE_RECORD(JobEntry, job_entry,
+        FIELD(position),
+        FIELD(job, .required = true),
+        FIELD(kind, .empty = EMPTY_NULL),
+        FIELD(nodes),
+        FIELD(state, .required = true),
+        FIELD(queued_usec),
+        FIELD(ended_usec),
+        FIELD(text, .empty = EMPTY_NULL),
+        FIELD(host, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(JobList, job_list,
+        FIELD_LIST(items, job_entry));
+/* clang-format on */
+
+json_t *job_view_to_json(const JobView *view) {
+        if (view->host)
+                return record_write(foreign_job_type(), view);
+        if (view->release)
+                return record_write(v0_job_type(), view);
+        if (streq(view->record.state, "unreadable"))
+                return record_write(unreadable_job_type(), view);
+        return job_view_write(view);
+}
+
+JobStep *job_view_find_step(const JobView *view, const char *name) {
+        FOREACH_ITEM (step, view, steps)
+                if (streq(step->step, name))
+                        return step;
+        return NULL;
+}

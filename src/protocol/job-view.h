@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The answers of GetJob and ListJobs; see org.dhetcd1(5). */
+
+#include "job-notes.h"
+#include "job-record.h"
+
+typedef struct JobStep {
+        const char *step;
+        const char *state; /* "running", "done", "skipped", "failed", "undoing" or "undone" */
+        int64_t started_usec, ended_usec, undo_usec, undone_usec; /* 0: it has not happened */
+        const char *why;
+        const json_t *hosts; /* { ADDRESS: SHA-256 } of the hosts that the step changes, as they were before */
+} JobStep;
+DECLARE_RECORD_PART(JobStep, job_step);
+
+typedef struct JobHost {
+        const char *address, *hostname;
+        const char *name;    /* of its member */
+        bool before;         /* whether it was a member before the job */
+        const json_t *after; /* true or false; NULL while that is unknown */
+} JobHost;
+DECLARE_RECORD_PART(JobHost, job_host);
+
+typedef struct JobView {
+        Pool *pool;
+        JobRecord record; /* its state may also be "locked", "unknown" or "unreadable" */
+        const char *host; /* the job's host, if that is another one */
+        const char *unit;
+        const char *unreadable; /* why one of the job's records cannot be read */
+        const char *reason;
+        JobStep *steps;
+        size_t n_steps;
+        const BackupNote *backup;
+        const char *cluster_id;
+        const JobHost *hosts;
+        size_t n_hosts;
+        const LeftTask *left;
+        size_t n_left;
+        const RestartNote *restarts;
+        size_t n_restarts;
+        const VoterCount *voters;
+        size_t n_voters;
+        unsigned position; /* in the queue, from 1; 0: it does not wait */
+
+        /* Only a job of 0.1.0 has these. It has a backup for each node that was begun. */
+        const char *release;
+        BackupNote *backups;
+        size_t n_backups;
+} JobView;
+DECLARE_RECORD(JobView, job_view);
+
+/* Writes the members that such a job has: fewer if it is another host's, unreadable, or of 0.1.0. */
+json_t *job_view_to_json(const JobView *view);
+
+JobStep *job_view_find_step(const JobView *view, const char *name); /* NULL if it was not begun */
+
+typedef struct JobEntry {
+        unsigned position;
+        const char *job, *kind;
+        char *const *nodes;
+        const char *state;
+        uint64_t queued_usec, ended_usec;
+        const char *text, *host;
+} JobEntry;
+DECLARE_RECORD_PART(JobEntry, job_entry);
+
+/* An array; see record-array.h. */
+typedef struct JobList {
+        Pool *pool;
+        JobEntry *items;
+        size_t n_items;
+} JobList;
+DECLARE_RECORD(JobList, job_list);

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "probe.h"
+
+/* clang-format off */
+DEFINE_RECORD(ProbeRequest, probe_request,
+        FIELD(doctor, .empty = EMPTY_OMIT),
+        FIELD(resolve),
+        FIELD(member, .empty = EMPTY_OMIT),
+        FIELD(kind),
+        FIELD(nodes, .empty = EMPTY_OMIT),
+        FIELD(options));
+
+DEFINE_RECORD(ProbeFailure, probe_failure,
+        FIELD(error, .required = true));
+
+DEFINE_RECORD(ResolveAnswer, resolve_answer,
+        FIELD(address, .required = true));
+
+DEFINE_RECORD(ClusterAnswer, cluster_answer,
+        FIELD_RECORD(cluster, cluster_status, .required = true));
+
+DEFINE_RECORD(NewestBackup, newest_backup,
+        FIELD(host),
+        FIELD(job, .empty = EMPTY_NULL),
+        FIELD(usec),
+        FIELD(verified));
+
+DEFINE_RECORD(DoctorAnswer, doctor_answer,
+        FIELD_LIST(findings, finding_record, .required = true),
+        FIELD_RECORD(backup, newest_backup, .empty = EMPTY_NULL),
+        FIELD_RECORD(cluster, cluster_status, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(PlanAnswer, plan_answer,
+        FIELD_RECORD(cluster, cluster_status, .empty = EMPTY_NULL),
+        FIELD_RECORD(forecast, forecast, .flat = true),
+        FIELD(refused),
+        FIELD(cause, .empty = EMPTY_NULL),
+        FIELD(nodes, .required = true),
+        FIELD(hazards));
+/* clang-format on */

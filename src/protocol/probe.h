@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What dhetcdd asks of a worker that changes nothing, and the answers, which it passes on to its caller. */
+
+#include "basic/record.h"
+#include "cluster-status.h"
+#include "finding.h"
+#include "forecast.h"
+
+/* An empty request asks for the status of the cluster. */
+typedef struct ProbeRequest {
+        Pool *pool;
+        bool doctor;
+
+        const char *resolve; /* the name of a node */
+        bool member;         /* it may be a member's name */
+
+        const char *kind; /* of the job whose plan is wanted */
+        char *const *nodes;
+        const json_t *options;
+} ProbeRequest;
+DECLARE_RECORD(ProbeRequest, probe_request);
+
+/* Takes the place of any of the answers below. */
+typedef struct ProbeFailure {
+        Pool *pool;
+        const char *error;
+} ProbeFailure;
+DECLARE_RECORD(ProbeFailure, probe_failure);
+
+typedef struct ResolveAnswer {
+        Pool *pool;
+        const char *address;
+} ResolveAnswer;
+DECLARE_RECORD(ResolveAnswer, resolve_answer);
+
+typedef struct ClusterAnswer {
+        Pool *pool;
+        const ClusterStatus *cluster;
+} ClusterAnswer;
+DECLARE_RECORD(ClusterAnswer, cluster_answer);
+
+typedef struct NewestBackup {
+        const char *host, *job;
+        uint64_t usec;
+        bool verified;
+} NewestBackup;
+DECLARE_RECORD_PART(NewestBackup, newest_backup);
+
+typedef struct DoctorAnswer {
+        Pool *pool;
+        FindingRecord *findings;
+        size_t n_findings;
+        const NewestBackup *backup;   /* NULL: no host has one */
+        const ClusterStatus *cluster; /* NULL: no member is known */
+} DoctorAnswer;
+DECLARE_RECORD(DoctorAnswer, doctor_answer);
+
+typedef struct PlanAnswer {
+        Pool *pool;
+        const ClusterStatus *cluster; /* may be NULL */
+        const Forecast *forecast;     /* valid unless the job would be refused */
+        bool refused;
+        const char *cause;
+        char *const *nodes;
+        char *const *hazards;
+} PlanAnswer;
+DECLARE_RECORD(PlanAnswer, plan_answer);

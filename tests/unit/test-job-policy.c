@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "test-util.h"
+
+#include "dhetcdd/job-policy.h"
+#include "kinds/kinds.h"
+
+#define ID "0123abcd"
+
+/* The first job of a queue has the ID above. */
+static Job *make(JobQueue *q, const char *kind, JobState state) {
+        _cleanup_json_ json_t *options = json_object();
+        Job *j;
+
+        assert_int_equal(job_new(job_kind_from_string(kind), (char *[]){ (char *) "10.0.0.2", NULL }, options, 0, &j),
+                         0);
+        if (q->n == 0)
+                strcpy(j->id, ID);
+        j->state = state;
+        j->queued_usec = q->n;
+        assert_int_equal(job_queue_add(q, j), 0);
+        return j;
+}
+
+static void assert_has(const char *text, const char *words) {
+        if (!text || !strstr(text, words))
+                fail_msg("\"%s\" is not in \"%s\"", words, text ?: "");
+}
+
+static void test_admission(void **state) {
+        static const struct {
+                JobState present;
+                const char *locked_by, *kind, *options;
+                int result;
+                const char *words;
+        } cases[] = {
+                { JOB_SUCCEEDED, NULL, "remove", "{}", 0 },
+                { JOB_SUCCEEDED, NULL, "add", "{\"wait\": false}", 0 },
+                { JOB_RUNNING, ID, "add", "{}", 0 },
+                { JOB_RUNNING, ID, "backup", "{}", 0 },
+                { JOB_RUNNING, ID, "add", "{\"wait\": false}", -EBUSY, "or omit --no-wait" },
+                { JOB_QUEUED, NULL, "grow", "{\"wait\": true}", -EBUSY, "is queued" },
+                { JOB_RUNNING, ID, "rescue", "{}", -EBUSY, "dhetcd watch " ID },
+                { JOB_STUCK, ID, "rescue", "{}", -EINVAL, "\"dhetcd rescue " ID "\"" },
+                { JOB_STUCK, ID, "restore", "{\"from-snapshot\": \"/b\"}", -EINVAL, "\"dhetcd restore /b " ID "\"" },
+                { JOB_STUCK, ID, "rescue", "{\"job\": \"" ID "\"}", 0 },
+                { JOB_STUCK, NULL, "rescue", "{}", 0 },
+                { JOB_STUCK, "ffffffff", "rescue", "{\"job\": \"ffffffff\"}", -EINVAL, "--takeover ffffffff" },
+                { JOB_STUCK, NULL, "rescue", "{\"job\": \"ffffffff\"}", -EINVAL, "unknown on this host" },
+                { JOB_FAILED, NULL, "rescue", "{\"job\": \"" ID "\"}", -EINVAL, "is failed, not stuck" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_json_ json_t *options = json_loads(cases[i].options, 0, NULL);
+                HostLock lock = { .job = cases[i].locked_by, .coordinator = "10.0.0.1" };
+                _cleanup_(job_queue_done) JobQueue q = {};
+                _cleanup_free_ char *why = NULL;
+
+                (void) make(&q, "add", cases[i].present);
+                assert_int_equal(job_admit(&q, job_kind_from_string(cases[i].kind), options, &lock, &why),
+                                 cases[i].result);
+                if (cases[i].words)
+                        assert_has(why, cases[i].words);
+        }
+}
+
+/* A stuck job never keeps out the jobs that mend the cluster or save its data. */
+static void test_behind_a_stuck_job(void **state) {
+        static const char *const passing[] = { "rescue", "restore", "repair", "backup", "verify-backup", "install" };
+        static const char *const blocked[] = { "add", "grow", "remove", "replace", "rehearse", "defrag", "renew" };
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *stuck = make(&q, "add", JOB_STUCK);
+        const HostLock lock = { .job = ID };
+
+        for (size_t i = 0; i < ELEMENTSOF(passing); i++)
+                assert_null(job_blocked_by(&q, job_kind_from_string(passing[i]), &lock));
+        for (size_t i = 0; i < ELEMENTSOF(blocked); i++)
+                assert_ptr_equal(job_blocked_by(&q, job_kind_from_string(blocked[i]), &lock), stuck);
+        assert_null(job_blocked_by(&q, stuck->kind, &(HostLock){}));
+        assert_null(job_blocked_by(&q, stuck->kind, &(HostLock){ .job = "ffffffff" }));
+        stuck->state = JOB_RUNNING;
+        assert_null(job_blocked_by(&q, stuck->kind, &lock));
+}
+
+/* A job has no attempts after the start of the daemon, and one or more when its unit has ended. */
+static void test_next_verb(void **state) {
+        static const struct {
+                Job job;
+                const char *verbs[_TXN_STATE_MAX];
+        } cases[] = {
+#define OPEN(verb) [TXN_RUNNING] = (verb), [TXN_UNDOING] = (verb), [TXN_FORWARD] = (verb)
+                { {}, { [TXN_EMPTY] = "run", OPEN("recover") } },
+                { { .cancel = true }, { OPEN("recover") } },
+                { { .attempts = 1 }, { OPEN("recover") } },
+                { { .attempts = JOB_ATTEMPTS_MAX }, {} },
+                { { .recover = true }, { [TXN_EMPTY] = "run", OPEN("recover"), [TXN_STUCK] = "retry" } },
+                { { .revert = true, .attempts = 1 }, { OPEN("recover") } },
+#undef OPEN
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++)
+                for (TxnState log = 0; log < _TXN_STATE_MAX; log++)
+                        assert_string_equal(job_next_verb(&cases[i].job, log) ?: "", cases[i].verbs[log] ?: "");
+
+        assert_string_equal(job_next_verb(&(Job){ .revert = true }, TXN_SUCCEEDED), "revert");
+        assert_string_equal(job_next_verb(&(Job){ .revert = true }, TXN_UNDOING), "revert");
+        assert_string_equal(job_next_verb(&(Job){ .revert = true, .recover = true }, TXN_STUCK), "retry");
+        assert_null(job_next_verb(&(Job){ .revert = true }, TXN_ROLLED_BACK));
+}
+
+static void test_cancel(void **state) {
+        const Job add = { .kind = job_kind_from_string("add") }, grow = { .kind = job_kind_from_string("grow") };
+
+        for (TxnState log = 0; log < _TXN_STATE_MAX; log++) {
+                bool early = log == TXN_EMPTY || log == TXN_RUNNING;
+
+                assert_int_equal(job_cancel_stops_unit(&add, log, "run"), early);
+                assert_int_equal(job_cancel_stops_unit(&add, log, NULL), early);
+                assert_int_equal(job_cancel_stops_unit(&grow, log, "run"), early || log == TXN_FORWARD);
+                assert_false(job_cancel_stops_unit(&add, log, "recover"));
+                assert_false(job_cancel_stops_unit(&add, log, "retry"));
+                assert_false(job_cancel_stops_unit(&(Job){ .kind = add.kind, .revert = true }, log, NULL));
+        }
+}
+
+static void test_ending(void **state) {
+        static const struct {
+                JobResult result;
+                JobState state;
+                const char *words;
+                bool cancel, revert;
+        } cases[] = {
+                { { TXN_SUCCEEDED }, JOB_SUCCEEDED, "10.0.0.2: added to the etcd cluster" },
+                { { TXN_SUCCEEDED, .summary = "its own words" }, JOB_SUCCEEDED, "its own words" },
+                { { TXN_SUCCEEDED, .skipped_lock = true }, JOB_SUCCEEDED, "nothing was changed" },
+                { { TXN_SUCCEEDED }, JOB_SUCCEEDED, "added", .cancel = true },
+                { { TXN_ROLLED_BACK, "no room" }, JOB_ROLLED_BACK, "no room", .cancel = true },
+                { { TXN_FAILED, "no room" }, JOB_FAILED, "no room" },
+                { { TXN_REFUSED, "no room" }, JOB_REFUSED, "no room" },
+                { { TXN_REFUSED }, JOB_CANCELED, "before anything was changed", .cancel = true },
+                { { TXN_EMPTY }, JOB_REFUSED, "the worker exited" },
+                { { TXN_EMPTY }, JOB_CANCELED, "before it started", .cancel = true },
+                { { TXN_STUCK }, JOB_STUCK, "dhetcd recover " ID },
+                { { TXN_RUNNING }, JOB_STUCK, "neither completed nor rolled back" },
+                { { TXN_UNDOING }, JOB_STUCK, "dhetcd recover " ID },
+                { { TXN_FORWARD }, JOB_STUCK, "dhetcd recover " ID, .cancel = true },
+                { { TXN_ROLLED_BACK }, JOB_ROLLED_BACK, "removed from the cluster: 10.0.0.2", .revert = true },
+                { { TXN_SUCCEEDED, "no quorum" }, JOB_SUCCEEDED, "rollback was refused: no quorum", .revert = true },
+                { { TXN_FAILED }, JOB_FAILED, "stays in effect", .revert = true },
+                { { TXN_UNDOING }, JOB_STUCK, "dhetcd recover " ID, .revert = true },
+        };
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *j = make(&q, "add", JOB_RUNNING);
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_free_ char *text = NULL;
+
+                j->cancel = cases[i].cancel;
+                j->revert = cases[i].revert;
+                assert_int_equal(job_ending(j, &cases[i].result, &text), cases[i].state);
+                assert_has(text, cases[i].words);
+        }
+}
+
+static void test_displaced(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *stuck = make(&q, "add", JOB_STUCK), *rescue = make(&q, "rescue", JOB_RUNNING);
+
+        assert_null(job_displaced_by(&q, rescue, TXN_SUCCEEDED));
+        assert_int_equal(json_object_set_new(rescue->options, "job", json_string(ID)), 0);
+        for (TxnState log = 0; log < _TXN_STATE_MAX; log++)
+                assert_ptr_equal(job_displaced_by(&q, rescue, log),
+                                 log == TXN_SUCCEEDED || log == TXN_FAILED ? stuck : NULL);
+
+        stuck->state = JOB_RUNNING;
+        q.active = rescue;
+        assert_ptr_equal(job_queue_running(&q), rescue);
+        assert_ptr_equal(job_displaced_by(&q, rescue, TXN_SUCCEEDED), stuck);
+        stuck->state = JOB_ROLLED_BACK;
+        assert_null(job_displaced_by(&q, rescue, TXN_SUCCEEDED));
+}
+
+static void test_recover_all(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *stuck = make(&q, "add", JOB_STUCK), *other = make(&q, "restore", JOB_QUEUED);
+
+        for (other->state = 0; other->state < _JOB_STATE_MAX; other->state++)
+                assert_int_equal(job_queue_may_retry(&q), !job_state_is_open(other->state));
+
+        other->state = JOB_RUNNING;
+        assert_null(job_follow_verb(stuck));
+        assert_null(job_follow_verb(other));
+        stuck->state = other->state = JOB_SUCCEEDED;
+        assert_string_equal(job_follow_verb(stuck), "follow");
+        assert_string_equal(job_follow_verb(other), "watch");
+}
+
+static void test_rollback(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *j = make(&q, "add", JOB_SUCCEEDED);
+
+        FOREACH_JOB_KIND (kind)
+                assert_int_equal(job_check_rollback(make(&q, kind->name, JOB_SUCCEEDED), NULL) == 0,
+                                 streq(kind->name, "add") || streq(kind->name, "grow"));
+        assert_int_equal(job_check_rollback(make(&q, "add", JOB_RUNNING), NULL), -EINVAL);
+        assert_int_equal(job_check_rollback(make(&q, "add", JOB_STUCK), NULL), -EINVAL);
+
+        assert_int_equal(job_check_rollback_log(j, TXN_SUCCEEDED, true, NULL), 0);
+        assert_int_equal(job_check_rollback_log(j, TXN_FAILED, true, NULL), 0);
+        assert_int_equal(job_check_rollback_log(j, TXN_SUCCEEDED, false, NULL), -EINVAL);
+        assert_int_equal(job_check_rollback_log(j, TXN_ROLLED_BACK, true, NULL), -EINVAL);
+        assert_int_equal(job_check_rollback_log(make(&q, "add", JOB_RESCUED), TXN_STUCK, true, NULL), -EINVAL);
+
+        j->taken_over_from = strdup("10.0.0.9");
+        assert_int_equal(job_check_rollback(j, NULL), -EINVAL);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_admission),   cmocka_unit_test(test_behind_a_stuck_job),
+                cmocka_unit_test(test_next_verb),   cmocka_unit_test(test_cancel),
+                cmocka_unit_test(test_ending),      cmocka_unit_test(test_displaced),
+                cmocka_unit_test(test_recover_all), cmocka_unit_test(test_rollback),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}
