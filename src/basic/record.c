@@ -105,6 +105,25 @@ static int read_nested(const Field *f, const json_t *value, Pool **pool, void *n
         return r;
 }
 
+static int read_pointer(const Field *f, const json_t *value, Pool **pool, void **ret, char **reterr) {
+        void *nested;
+        int r;
+
+        if (!value)
+                return 0;
+
+        nested = pool_calloc(pool, 1, f->record()->size);
+        if (!nested)
+                return -ENOMEM;
+
+        r = read_nested(f, value, pool, nested, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = nested;
+        return 0;
+}
+
 static int read_list(const Field *f, const json_t *value, Pool **pool, char *record, char **reterr) {
         size_t n = json_array_size(value), size = f->record()->size;
         char *items;
@@ -150,12 +169,7 @@ static int read_field(const Field *f, const json_t *value, Pool **pool, char *re
         case FIELD_TYPE_RECORD:
                 return read_nested(f, value, pool, member, reterr);
         case FIELD_TYPE_POINTER:
-                if (!value)
-                        return 0;
-                *(void **) member = pool_calloc(pool, 1, f->record()->size);
-                if (!*(void **) member)
-                        return -ENOMEM;
-                return read_nested(f, value, pool, *(void **) member, reterr);
+                return read_pointer(f, value, pool, member, reterr);
         case FIELD_TYPE_LIST:
                 return read_list(f, value, pool, record, reterr);
         default:

@@ -14,8 +14,8 @@
 #include "basic/json-util.h"
 #include "host-answers.h"
 #include "membership-record.h"
-#include "survey.h"
 #include "schedule.h"
+#include "survey.h"
 
 typedef struct HostCall {
         const char *job, *step;
