@@ -33,8 +33,6 @@ static int choose_voters(Work *w, Examined *x, char **reterr) {
                 r = work_add_host(w, host, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
                 if (r < 0)
                         return r;
-
-                h->member_down = m->health <= MEMBER_OTHER;
         }
         return 0;
 }
@@ -44,6 +42,7 @@ static int leave_out_silent(Work *w, Examined *x, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 const ViewMember *m = view_member_by_id(&x->view, h->member_id);
 
+                h->member_down = m->health <= MEMBER_OTHER;
                 host_set_lost(h, h->member_down);
                 if (!member_answers(m))
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
