@@ -8,6 +8,7 @@
 #include "gather.h"
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
+#include "protocol/probe.h"
 #include "resolve.h"
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
@@ -30,13 +31,10 @@ static void warn_of_locks(Work *w) {
                              h->facts.lock.coordinator ?: "?");
 }
 
-static void warn_of_version(Work *w, const json_t *cluster) {
-        json_t *row;
-        size_t i;
-
-        json_array_foreach (json_object_get(cluster, "members"), i, row)
-                if (json_get_string(row, "version")) /* all have the same minor version, says the preflight */
-                        return version_hazards(json_get_string(row, "version"), w->reporter.warnings);
+static void warn_of_version(Work *w, const ClusterStatus *cluster) {
+        FOREACH_ITEM (member, cluster, members)
+                if (member->figures && member->figures->version) /* the checks ensure that all have one minor version */
+                        return version_hazards(member->figures->version, w->reporter.warnings);
 }
 
 /* Only the hosts themselves can tell whether two members are really apart. */
@@ -50,7 +48,7 @@ static int ask_hosts_about_peers(Work *w, View *v, char **reterr) {
         return view_gather_survey(w, 0, v);
 }
 
-static int cluster_status(Work *w, json_t **ret, char **reterr) {
+static int cluster_status(Work *w, ClusterStatus *ret, char **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         int r;
@@ -69,57 +67,100 @@ static int cluster_status(Work *w, json_t **ret, char **reterr) {
                         return r;
         }
 
-        *ret = view_cluster_to_json(&v);
+        return view_cluster_status(&v, ret);
+}
+
+static int answer_cluster(Work *w, json_t **ret, char **reterr) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+        int r;
+
+        r = cluster_status(w, &cluster, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = cluster_answer_write(&(ClusterAnswer){ .cluster = &cluster });
         return *ret ? 0 : -ENOMEM;
 }
 
-/* Adds the cluster and the forecast to the answer. Fails if the job would be refused. */
-static int forecast_or_refuse(Work *w, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *cluster = NULL;
-        _cleanup_(forecast_done) Forecast forecast = {};
+/* Fails if the job would be refused. The status of the cluster is gathered even then. */
+static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecast, char **reterr) {
         int r = w->steps.steps[0]->apply(w, reterr);
 
         if (w->plan->decides_without_etcd) /* it needs no cluster */
-                (void) (cluster_status(w, &cluster, NULL) < 0);
+                (void) (cluster_status(w, cluster, NULL) < 0);
         else
-                RET_GATHER(r, cluster_status(w, &cluster, r < 0 ? NULL : reterr));
-        if (json_object_set(answer, "cluster", cluster ?: json_null()) < 0)
-                return -ENOMEM;
+                RET_GATHER(r, cluster_status(w, cluster, r < 0 ? NULL : reterr));
+
         if (r < 0)
                 return r;
         if (w->request->kind->nodes_max > 0) { /* the hazards are those of a change of members */
                 warn_of_version(w, cluster);
                 warn_of_locks(w);
         }
-        r = forecast_job(w, &w->steps, &forecast);
-        if (r < 0)
-                return r;
-
-        return json_object_update_new(answer, forecast_write(&forecast)) < 0 ? -ENOMEM : 0;
+        return forecast_job(w, &w->steps, forecast);
 }
 
-static int probe_job(Work *w, const json_t *request, json_t *answer) {
+static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+        _cleanup_(forecast_done) Forecast forecast = {};
+        _cleanup_strv_ char **hazards = NULL;
         _cleanup_free_ char *why = NULL;
-        int r = forecast_or_refuse(w, answer, &why);
+        int r;
 
-        if (json_object_set_new(answer, "refused", json_boolean(r < 0)) < 0 ||
-            json_object_set_new(answer, "cause", r < 0 ? json_string(error_text(why, r)) : json_null()) < 0 ||
-            json_object_set(answer, "nodes", json_object_get(request, "nodes")) < 0 ||
-            json_object_set(answer, "hazards", w->reporter.warnings) < 0)
-                return -ENOMEM;
-        return 0;
+        r = forecast_or_refuse(w, &cluster, &forecast, &why);
+
+        for (size_t i = 0; i < json_array_size(w->reporter.warnings); i++)
+                if (strv_append(&hazards, json_string_value(json_array_get(w->reporter.warnings, i))) < 0)
+                        return -ENOMEM;
+
+        *ret = plan_answer_write(&(PlanAnswer){
+                .cluster = cluster.members ? &cluster : NULL,
+                .forecast = r < 0 ? NULL : &forecast,
+                .refused = r < 0,
+                .cause = r < 0 ? error_text(why, r) : NULL,
+                .nodes = request->nodes,
+                .hazards = hazards,
+        });
+        return *ret ? 0 : -ENOMEM;
 }
 
-static json_t *describe_newest_backup(const View *v) {
+static int write_doctor_answer(const View *v, const Findings *findings, json_t **ret) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+        _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
         const ViewHost *h = view_newest_backup(v);
+        NewestBackup backup;
+        size_t n = 0;
 
-        if (!h)
-                return json_null();
-        return json_pack("{ss ss? sI sb}", "host", h->address, "job", h->facts.backup.job, "usec",
-                         (json_int_t) h->facts.backup.usec, "verified", (int) h->facts.backup.proved);
+        for (const Finding *f = findings->first; f; f = f->next)
+                n++;
+        answer.findings = pool_calloc(&answer.pool, n, sizeof(FindingRecord));
+        if (!answer.findings)
+                return -ENOMEM;
+        for (const Finding *f = findings->first; f; f = f->next)
+                answer.findings[answer.n_findings++] = finding_to_record(f);
+
+        if (h) {
+                backup = (NewestBackup){
+                        .host = h->address,
+                        .job = h->facts.backup.job,
+                        .usec = h->facts.backup.usec,
+                        .verified = h->facts.backup.proved,
+                };
+                answer.backup = &backup;
+        }
+        if (v->cluster.members) {
+                int r = view_cluster_status(v, &cluster);
+                if (r < 0)
+                        return r;
+
+                answer.cluster = &cluster;
+        }
+
+        *ret = doctor_answer_write(&answer);
+        return *ret ? 0 : -ENOMEM;
 }
 
-static int examine(Work *w, json_t *answer, char **reterr) {
+static int answer_doctor(Work *w, json_t **ret, char **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         _cleanup_(view_done) View v = {};
         int r;
@@ -140,52 +181,54 @@ static int examine(Work *w, json_t *answer, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (json_object_set_new(answer, "findings", findings_to_json(&findings)) < 0 ||
-            json_object_set_new(answer, "backup", describe_newest_backup(&v)) < 0 ||
-            json_object_set_new(answer, "cluster", v.cluster.members ? view_cluster_to_json(&v) : json_null()) < 0)
-                return -ENOMEM;
-        return 0;
+        return write_doctor_answer(&v, &findings, ret);
 }
 
-static int resolve(Work *w, const json_t *request, json_t *answer, char **reterr) {
+static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, char **reterr) {
         char address[ADDRESS_MAX];
         int r;
 
-        r = resolve_node(w, json_get_string(request, "resolve"), json_is_true(json_object_get(request, "member")),
-                         address, reterr);
+        r = resolve_node(w, request->resolve, request->member, address, reterr);
         if (r < 0)
                 return r;
 
-        return json_object_set_new(answer, "address", json_string(address)) < 0 ? -ENOMEM : 0;
+        *ret = resolve_answer_write(&(ResolveAnswer){ .address = address });
+        return *ret ? 0 : -ENOMEM;
 }
 
-static int answer_to(Work *w, const json_t *request, json_t *answer, char **reterr) {
-        _cleanup_json_ json_t *cluster = NULL;
+static int answer_request(const char *text, PlanLookup lookup, const char *dir, int cancel_fd, json_t **ret,
+                          char **reterr) {
+        _cleanup_json_ json_t *json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+        _cleanup_(probe_request_done) ProbeRequest request = {};
+        _cleanup_(work_freep) Work *w = NULL;
+        JobOrder order;
         int r;
 
-        if (json_is_true(json_object_get(request, "doctor")))
-                return examine(w, answer, reterr);
-        if (json_get_string(request, "resolve"))
-                return resolve(w, request, answer, reterr);
-        if (w->request->nodes)
-                return probe_job(w, request, answer);
-        r = cluster_status(w, &cluster, reterr);
+        r = probe_request_read(json, &request, reterr);
         if (r < 0)
                 return r;
-        return json_object_set(answer, "cluster", cluster) < 0 ? -ENOMEM : 0;
+
+        order = (JobOrder){ .kind = request.kind, .nodes = request.nodes, .options = request.options, .uid = -1 };
+        r = work_new_probe(&order, lookup, dir, cancel_fd, &w, reterr);
+        if (r < 0)
+                return r;
+
+        if (request.doctor)
+                return answer_doctor(w, ret, reterr);
+        if (request.resolve)
+                return answer_resolve(w, &request, ret, reterr);
+        if (w->request->nodes)
+                return answer_plan(w, &request, ret);
+        return answer_cluster(w, ret, reterr);
 }
 
 json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int cancel_fd) {
-        _cleanup_json_ json_t *asked = json_loads(request, JSON_REJECT_DUPLICATES, NULL), *answer = json_object();
-        _cleanup_(work_freep) Work *w = NULL;
         _cleanup_free_ char *why = NULL;
-        _cleanup_(job_order_done) JobOrder order = {};
+        json_t *answer = NULL;
         int r;
 
-        r = job_order_read(asked, &order, &why);
-        if (r >= 0)
-                r = work_new_probe(&order, lookup, dir, cancel_fd, &w, &why);
-        if (r >= 0)
-                r = answer_to(w, asked, answer, &why);
-        return r < 0 ? json_pack("{ss}", "error", error_text(why, r)) : TAKE_PTR(answer);
+        r = answer_request(request, lookup, dir, cancel_fd, &answer, &why);
+        if (r < 0)
+                return probe_failure_write(&(ProbeFailure){ .error = error_text(why, r) });
+        return answer;
 }
