@@ -217,7 +217,8 @@ static int start_etcd(const Call *c, Start how, char **reterr) {
         return 0;
 }
 
-/* The reload comes after the start, so that it is no part of an outage. Its failure leaves only a notice in "systemctl status", and must not be taken for a start that has failed. */
+/* The reload comes after the start, so that it is no part of an outage. Its failure leaves only a notice in "systemctl
+ * status", and must not be taken for a start that has failed. */
 static int release(const Call *c, Start how, char **reterr) {
         _cleanup_free_ char *why = NULL;
         int lifted, r;

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The one way to stop and start this host's member, dh-etcd.service. Nobody else can start a member that a job has stopped, and the units that systemd has stopped with it are started again with it. Every function may be repeated after a crash. A failure of systemd's job is -EIO, with etcd's last lines in the text. */
+/* The one way to stop and start this host's member, dh-etcd.service. Nobody else can start a member that a job has
+ * stopped, and the units that systemd has stopped with it are started again with it. Every function may be repeated
+ * after a crash. A failure of systemd's job is -EIO, with etcd's last lines in the text. */
 
 #include "systemd/stopped-member.h"
 #include "method.h"
@@ -19,7 +21,8 @@ int member_restart(const Call *c, char **reterr) _must_check_;
 /* Lifts the block, also that of an earlier job, and starts nothing. */
 int member_unblock(const Call *c, char **reterr) _must_check_;
 
-/* For Undo, once data and files are back: starts the member if it ran before the job, and leaves it blocked only if it was. Returns 1 if the job had blocked it. */
+/* For Undo, once data and files are back: starts the member if it ran before the job, and leaves it blocked only if it
+ * was. Returns 1 if the job had blocked it. */
 int member_undo(const Call *c, bool was_active, char **reterr) _must_check_;
 
 /* Sets whether a boot starts the member. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* dhetcdd and dhetcd-host hand the request and the result of a call to each other by descriptors, and to a transient unit by two files in host/JOB/calls. */
+/* dhetcdd and dhetcd-host hand the request and the result of a call to each other by descriptors, and to a transient
+ * unit by two files in host/JOB/calls. */
 
 #include <stdint.h>
 

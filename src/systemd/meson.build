@@ -12,7 +12,6 @@ systemd_sources = files(
   'unit-dependents.c',
   'unit-failure.c',
   'unit-io.c',
-  'unit-properties.c',
   'unit-run.c',
   'unit-state.c',
 )

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The files of a member that a job has stopped: the drop-in that blocks the start of dh-etcd.service, and the list of the units that stopped with it. host/member.c makes them, and Unlock clears what a job has left.
+/* The files of a member that a job has stopped: the drop-in that blocks the start of dh-etcd.service, and the list of
+ * the units that stopped with it. host/member.c makes them, and Unlock clears what a job has left.
  *
- * The drop-in asserts that it does not exist itself. So systemd needs a reload to obey a new block, but none to start etcd once the block is lifted. */
+ * The drop-in asserts that it does not exist itself. So systemd needs a reload to obey a new block, but none to start
+ * etcd once the block is lifted. */
 
 #include "basic/names.h"
 #include "basic/record.h"

@@ -91,11 +91,13 @@ static void add_binds(Properties *p, const char *name, char *const *pairs) {
 static void add_process(Properties *p, const TransientUnit *u) {
         add_string(p, "Type", u->type);
 
-        /* ExecStart= comes last: with each command systemd 239 writes an empty ExecStart= into the unit's file, which counts after a reload. */
+        /* ExecStart= comes last: with each command systemd 239 writes an empty ExecStart= into the unit's file, which
+         * counts after a reload. */
         add_command(p, "ExecStopPost", u->stop_argv, NULL);
         add_command(p, "ExecStart", u->argv, u->more_argv);
 
-        /* systemd 239 reads past this list, and takes the length of the next property's name for a status too. That length must not be 1 or 11. */
+        /* systemd 239 reads past this list, and takes the length of the next property's name for a status too. That
+         * length must not be 1 or 11. */
         if (u->success_status != 0)
                 add(p, "SuccessExitStatus", "(aiai)", 1, u->success_status, 0);
         add_usec(p, "TimeoutStopUSec", u->stop_timeout);

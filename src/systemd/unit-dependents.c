@@ -10,7 +10,8 @@
 
 #define UNITS_MAX 1024U
 
-/* A unit whose start is still queued counts. A batch job in progress does not: it may be the very command that asks for the stop, and is not to be repeated. */
+/* A unit whose start is still queued counts. A batch job in progress does not: it may be the very command that asks for
+ * the stop, and is not to be repeated. */
 static bool is_meant_to_run(const UnitState *s) {
         if (streq(s->type, "oneshot") && streq(s->active_state, "activating"))
                 return false;

@@ -312,7 +312,8 @@ static void give_up_stopped_units(HostOperation *op) {
         (void) (stopped_units_forget(NULL) < 0);
 }
 
-/* A member that a successful job leaves stopped was removed, and its host may be used again. Any other block across boots stays, because nothing proves that the member has the right data. */
+/* A member that a successful job leaves stopped was removed, and its host may be used again. Any other block across
+ * boots stays, because nothing proves that the member has the right data. */
 static int release_member(HostOperation *op, bool succeeded) {
         BlockScope scope = succeeded && path_exists(START_BLOCK_PATH) != 0 ? BLOCK_ACROSS_BOOTS : BLOCK_UNTIL_BOOT;
         int r;

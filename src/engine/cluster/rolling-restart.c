@@ -90,7 +90,8 @@ static int note_rejoined(Work *w, const Host *h, char **reterr) {
         return NOTE_LIST(w, job_notes, restarts, restarts, notes.n_restarts, reterr);
 }
 
-/* Returns whether EarlyElection= is on, and this is the only member and can be told to elect itself. Where that cannot be found out, the restart is merely slower. */
+/* Returns whether EarlyElection= is on, and this is the only member and can be told to elect itself. Where that cannot
+ * be found out, the restart is merely slower. */
 static bool can_elect_itself(Work *w, const Host *h, const Voters *voters) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
 

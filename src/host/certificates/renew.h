@@ -4,7 +4,8 @@
 /* Renew: this host's part of a renewal, by the request's "phase".
  *
  *   "prepare"  with "members" (deephaven/clients/membership.h), and on a member with its "number" in the delivered
- *              package. Finds the new certificates and keys, and changes nothing. *   "member"   replaces the member's certificates and keys
+ *              package. Finds the new certificates and keys, and changes nothing
+ *   "member"   replaces the member's certificates and keys
  *   "clients"  replaces those of the client folders
  *   "retire"   with "members" and their new certificates: drops what verified only the old ones from files of trust */
 

@@ -11,6 +11,9 @@ static void drop_start_block(json_t *changes) {
         for (size_t i = json_array_size(changes); i > 0; i--) {
                 json_t *paths = json_object_get(json_array_get(changes, i - 1), "paths");
 
+                if (!json_has_string(paths, START_BLOCK_PATH))
+                        continue;
+
                 for (size_t k = json_array_size(paths); k > 0; k--)
                         if (streq(json_string_value(json_array_get(paths, k - 1)), START_BLOCK_PATH))
                                 (void) json_array_remove(paths, k - 1);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Snapshot: saves the host's files before a step; the state of the unit and of the data directory go with them as a note. */
+/* Snapshot: saves the host's files before a step; the state of the unit and of the data directory go with them as a
+ * note. */
 
 #include "snapshot.h"
 

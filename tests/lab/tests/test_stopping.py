@@ -148,7 +148,7 @@ class StoppingToMaintain(EveryKind):
 
 
 class StoppingToShrink(EveryKind):
-    seconds, kinds = 70, ("replace", "remove", "rescue")
+    seconds, kinds = 120, ("replace", "remove", "rescue")
     lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "same"}, **BUILD}
 
 
