@@ -36,7 +36,7 @@ class LearnerRestart(LabCase):
         for entry in map(json.loads, lines):
             logs[entry["_PID"]] = logs.get(entry["_PID"], "") + f"{entry['MESSAGE']}\n"
         said = self.lab.journal("dh2", since, "-o", "short-precise")
-        print(*re.findall(r"(?m)^.*(?:systemd.*Deephaven etcd|appl\w+ (?:incoming )?snapshot|restarting it)", said),
+        print(*re.findall(r"(?m)^.*(?:St\w+ dh-etcd|appl\w+ (?:incoming )?snapshot|restarting it)", said),
               sep="\n")
         self.assertEqual(said.count("restarting it once"), len(logs) - 1)
         self.assertNotIn("dh-etcd did not come up", said)
@@ -52,7 +52,7 @@ class LearnerRestart(LabCase):
             if later:
                 break
         self.assertEqual(len(later), 1)
-        self.assertIn("ready to serve client requests", later[0])
+        self.assertIn("published local member", later[0])
         self.assertNotIn("failed to publish", first + later[0])
 
     def test_not_beside_a_dependent_unit(self):
