@@ -54,6 +54,11 @@ on; null for this one) and *fixable*.
 	A member cannot send a request of 16 kB to another member's peer port with its own peer certificate and _trusted-ca-file_. The cluster
 	may work, and yet not survive the failure of a third member.
 
+*trust-missing*
+	A member's _trusted-ca-file_ does not verify the peer certificate of another member, or the certificate of a client folder that
+	works now. A running etcd trusts what the file had at its start, so the damage shows only after the next restart. A host that a
+	job has locked is not checked.
+
 *client-broken*, *client-incomplete*, *client-left-over*
 	Each folder below _/etc/sysconfig/deephaven/etcd/client_ is tested on its host, as its owner, with its own _endpoints_,
 	_cacert_, _authority_, _cert_, _key_, _user_ and _password_. *client-broken*: a file is unusable, the login fails, or an

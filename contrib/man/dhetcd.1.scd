@@ -249,6 +249,10 @@ Resolving a name needs the polkit action *org.dhetcd1.inspect*.
 	unreachable, or if the cluster is not healthy. A host that becomes unreachable during these checks stays locked, and the job
 	is stuck until that host is back. Asks for confirmation; see *--yes*.
 
+	With or without *--force*, the checks of *dhetcd-doctor*(1) are run on the trusted certificates and the client folders as the
+	rollback would leave them. It is refused if a member would no longer trust a peer or a client, or a working client would fail,
+	as may happen after *renew*. Then *remove* takes the nodes out and keeps the present files.
+
 *recover* _JOB_
 	Complete or roll back a stuck job now, instead of within 5 minutes. First fix the cause that *dhetcd show* names.
 

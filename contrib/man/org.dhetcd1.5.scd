@@ -166,7 +166,8 @@ only a job, the ID alone is accepted. An argument of the wrong type is refused. 
 other hosts log in. *Describe*, *Examine*, *Recall*, *CheckRestore*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
 others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
 *ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Survey* tries this
-host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name. *Settings* gives this
+host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name.
+With _after\_undo_, *Describe* and *Survey* take the files as the undo of a job would leave them. *Settings* gives this
 member's shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
 *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *Standby*, which a worker of dhetcd 1.1 sends, does nothing. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.

@@ -59,13 +59,6 @@ bool host_plan_find(const char *job, PortablePlan *ret) {
         return portable_plan_load(path, ret, NULL) >= 0;
 }
 
-json_t *host_plan_read(const char *job) {
-        _cleanup_free_ char *path = host_plan_path(job);
-        json_t *plan = NULL;
-
-        return json_file_read(path, &plan, NULL) >= 0 ? plan : NULL;
-}
-
 char *host_outcome_path(const char *job) {
         return format("%s/%s/outcome.json", DHETCD_HOST_DIR, job);
 }

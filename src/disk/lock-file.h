@@ -25,7 +25,6 @@ int host_lock_read(HostLock *ret, char **reterr) _must_check_; /* 1 if locked, 0
 /* The host's copy of a job's plan, from which another host can end the job. Caller frees; NULL on OOM. */
 char *host_plan_path(const char *job);
 bool host_plan_find(const char *job, PortablePlan *ret); /* false if there is none, or it cannot be read */
-json_t *host_plan_read(const char *job);                 /* NULL where there is none, or it cannot be read */
 
 /* A note in the log of a job that was taken over: {"from": ADDRESS} where it is worked on since, {"by": ADDRESS,
  * "outcome": …} on its own host. */

@@ -2,6 +2,8 @@
 # dhetcd-host: what a host does to itself. Each method is a function NAME_run() in methods/NAME.c.
 host_sources = files(
   'adopt-settings.c',
+  'after-undo.c',
+  'block.c',
   'command.c',
   'defrag-copy.c',
   'dhetcd-host.c',

@@ -80,10 +80,9 @@ static int add_endpoints_as_members(ViewCluster *c) {
 
 /* The job that has locked this host may have added members that config.yaml does not list yet. */
 static int assume_nodes_of_job(const char *job, View *v) {
-        _cleanup_json_ json_t *json = job_id_is_valid(job) ? host_plan_read(job) : NULL;
         _cleanup_(portable_plan_done) PortablePlan stored = {};
 
-        if (portable_plan_read(json, &stored, NULL) < 0)
+        if (!job_id_is_valid(job) || !host_plan_find(job, &stored))
                 return 0;
 
         FOREACH_ITEM (host, &stored.plan, hosts) {

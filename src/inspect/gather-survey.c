@@ -133,12 +133,14 @@ static int describe_clients(const Survey *s, const ViewHost *from, Pool **pool, 
         const View *v = s->view;
         char **skip = pool_calloc(pool, v->cluster.n_members + v->n_hosts + 1, sizeof(char *));
         char **scratch = pool_calloc(pool, v->n_hosts + 1, sizeof(char *));
+        SurveyVerifier *verifiers = pool_calloc(pool, v->n_hosts, sizeof(SurveyVerifier));
 
-        if (!skip || !scratch)
+        if (!skip || !scratch || !verifiers)
                 return -ENOMEM;
 
         *ret = (SurveyFolders){
                 .skip = skip,
+                .verifiers = verifiers,
                 .login = v->cluster.source == LIST_OF_QUORUM,
                 .logins = s->flags & SURVEY_KNOWN_LOGINS ? *s->asked->logins : NULL,
         };
@@ -151,7 +153,9 @@ static int describe_clients(const Survey *s, const ViewHost *from, Pool **pool, 
                 if ((!member_answers(m) || would_refuse(v, m, from)) && member_address(m))
                         *skip++ = m->address;
         FOREACH_VIEW_HOST (h, v) {
-                if (has_not_started(v, h))
+                if (view_client_verifier(v, h) == h && !is_in_scratch_cluster(v, from->address))
+                        verifiers[ret->n_verifiers++] = (SurveyVerifier){ h->address, h->facts.tls->client.trust };
+                if (has_not_started(v, h) || (v->after_undo && h->role == ROLE_LEFT))
                         *skip++ = h->address;
                 if (is_in_scratch_cluster(v, h->address))
                         *scratch++ = h->address;
@@ -178,6 +182,7 @@ static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, ch
                 .listen = waits && listens(s->view, host) ? &listener : NULL,
                 .clients = &clients,
                 .configure = s->asked->configure,
+                .after_undo = s->view->after_undo,
                 .package = s->flags & SURVEY_VENDOR_FILES,
                 .cnf = s->flags & SURVEY_VENDOR_FILES,
         };
@@ -194,7 +199,8 @@ static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, ch
         if (r < 0)
                 return r;
 
-        return host_survey(s->asked->client, s->flags & SURVEY_FUTURE_FILES ? s->job : NULL, &request, ret, reterr);
+        return host_survey(s->asked->client, request.configure || request.after_undo ? s->job : NULL, &request, ret,
+                           reterr);
 }
 
 /* Each login costs a member a bcrypt hash, which is most of a survey's time. */

@@ -113,3 +113,8 @@ typedef enum SurveyFlags {
 /* Has all hosts of the view that answered try their client folders and their peers, at once. Replaces an earlier
  * survey. `job` is needed with SURVEY_FUTURE_FILES. */
 int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags flags, View *v) _must_check_;
+
+/* ---- gather-undo.c ---- */
+
+/* Turns the complete view of a finished addition into the one that its rollback would leave: the new nodes have left, and the trusted certificates and the client folders are those that the undo brings back. */
+int inspect_after_undo(const InspectedHosts *hosts, const char *job, View *v) _must_check_;

@@ -8,6 +8,7 @@ inspect_sources = files(
   'gather-hosts.c',
   'gather-liveness.c',
   'gather-survey.c',
+  'gather-undo.c',
   'hazards.c',
   'view-status.c',
   'view.c',
@@ -22,6 +23,7 @@ inspect_sources = files(
   'checks/startup.c',
   'checks/survivor.c',
   'checks/table.c',
+  'checks/trust.c',
   'checks/vendor-files.c',
   'checks/versions.c',
 )

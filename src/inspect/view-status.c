@@ -100,12 +100,3 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
         *ret = status;
         return 0;
 }
-
-json_t *view_cluster_to_json(const View *v) {
-        _cleanup_(cluster_status_done) ClusterStatus status = {};
-
-        if (view_cluster_status(v, &status) < 0)
-                return NULL;
-
-        return cluster_status_write(&status);
-}

@@ -34,6 +34,7 @@ void view_hosts_done(View *v) {
                 free(h->admin_error);
                 survey_answer_done(&h->survey);
                 free(h->survey_error);
+                free(h->undo_error);
         }
         free(TAKE_PTR(v->hosts));
         v->n_hosts = 0;
@@ -63,6 +64,27 @@ const HostFacts *view_facts(const View *v, const char *address) {
         const ViewHost *h = view_host(v, address);
 
         return h && host_facts_known(&h->facts) ? &h->facts : NULL;
+}
+
+const TlsFacts *view_member_tls(const View *v, const ViewHost *h) {
+        const ViewMember *m = view_member_at(v, h->address);
+
+        if (!m || member_never_started(m) || h->role == ROLE_LEAVING || h->role == ROLE_LEFT)
+                return NULL;
+        if (v->scratch && h->role == ROLE_JOINING)
+                return NULL;
+
+        return h->facts.tls;
+}
+
+const ViewHost *view_client_verifier(const View *v, const ViewHost *h) {
+        if (!view_member_tls(v, h) || !h->facts.tls->client.trust)
+                return NULL;
+
+        FOREACH_VIEW_HOST (other, v)
+                if (view_member_tls(v, other) && streq(other->facts.tls->client.trust, h->facts.tls->client.trust))
+                        return other;
+        return NULL;
 }
 
 const ViewHost *view_newest_backup(const View *v) {

@@ -88,6 +88,7 @@ typedef struct ViewHost {
         char address[ADDRESS_MAX];
         bool this_host;
         HostRole role; /* in the job */
+        bool changed;  /* before a rollback: its files have changed since the job */
 
         HostFacts facts; /* without an answer: `error` */
         char *error;
@@ -97,6 +98,7 @@ typedef struct ViewHost {
         char *admin_error;
         SurveyAnswer survey; /* empty: not asked, or `survey_error` */
         char *survey_error;
+        char *undo_error; /* why it gave no facts for `after_undo` */
 } ViewHost;
 
 /* In a rehearsal the new nodes run as a cluster of their own, and stand in the view as learners. */
@@ -107,7 +109,8 @@ typedef struct ViewScratch {
 } ViewScratch;
 
 typedef struct View {
-        uint64_t now; /* CLOCK_REALTIME */
+        uint64_t now;    /* CLOCK_REALTIME */
+        bool after_undo; /* the hosts' files and roles are as the rollback of the job would leave them */
         ViewCluster cluster;
         ViewHost *hosts;
         size_t n_hosts;
@@ -167,6 +170,12 @@ static inline const char *member_address(const ViewMember *m) {
 /* Returns the address of a member, or else whatever names it. */
 const char *member_label(const ViewMember *m);
 
+/* Returns the certificates of a host whose member has started and stays in the cluster; else NULL. */
+const TlsFacts *view_member_tls(const View *v, const ViewHost *h);
+
+/* Returns the first such host that verifies clients with the same certificates as `h`; NULL if `h` verifies none. */
+const ViewHost *view_client_verifier(const View *v, const ViewHost *h);
+
 const ViewHost *view_newest_backup(const View *v); /* the examined host that has it; NULL: none has one */
 
 size_t view_voters(const View *v);
@@ -185,6 +194,3 @@ char *view_explain_alarms(const View *v, bool by_address);
 
 /* The status borrows nothing from the view. */
 int view_cluster_status(const View *v, ClusterStatus *ret) _must_check_;
-
-/* Returns the cluster as dhetcd-json(5) has it; NULL on OOM. */
-json_t *view_cluster_to_json(const View *v);

@@ -92,6 +92,7 @@ typedef struct HostFacts {
         } config;
         const char *authorities; /* PEM of all CA certificates that it trusts, peer's and client's */
         const TlsFacts *tls;     /* NULL without config.yaml, and from dhetcd 1.0 */
+        bool after_undo;         /* the request's argument of that name was heeded, which dhetcd 1.1 does not */
         const CertificateFacts *certificates;
         size_t n_certificates;
 

@@ -37,6 +37,9 @@ DEFINE_RECORD(DeliverRequest, deliver_request,
         FIELD(backup),
         FIELD(offset));
 
+DEFINE_RECORD(DescribeRequest, describe_request,
+        FIELD(after_undo, .empty = EMPTY_OMIT));
+
 DEFINE_RECORD(ScriptOutputRequest, script_output_request,
         FIELD(script));
 
@@ -50,6 +53,7 @@ DEFINE_RECORD(SurveyRequest, survey_request,
         FIELD(configure),
         FIELD(etcd),
         FIELD(etcd_user),
+        FIELD(after_undo, .empty = EMPTY_OMIT),
         FIELD(package, .empty = EMPTY_OMIT),
         FIELD(cnf, .empty = EMPTY_OMIT));
 

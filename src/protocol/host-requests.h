@@ -69,6 +69,11 @@ typedef struct DeliverRequest {
 
 /* ---- questions ---- */
 
+typedef struct DescribeRequest {
+        Pool *pool;
+        bool after_undo; /* the trusted certificates as the undo of the job would leave them */
+} DescribeRequest;
+
 typedef struct ScriptOutputRequest {
         Pool *pool;
         const char *script; /* generate, unpackage-server, unpackage-client or enable */
@@ -90,6 +95,7 @@ typedef struct SurveyRequest {
         const char *etcd;        /* the path of the program */
         const char *etcd_user;   /* who tries the peers by TLS; the method takes it from etcd's unit. NULL: etcd */
         bool package, cnf;
+        bool after_undo; /* the client folders are tried as the undo of the job would leave them */
 } SurveyRequest;
 
 /* ---- changes ---- */
@@ -217,6 +223,7 @@ typedef struct ManageUnitRequest {
         X(Unlock, unlock)                                                                                              \
         X(TakeLock, take_lock)                                                                                         \
         X(Deliver, deliver)                                                                                            \
+        X(Describe, describe)                                                                                          \
         X(ScriptOutput, script_output)                                                                                 \
         X(TryConnect, try_connect)                                                                                     \
         X(Survey, survey)                                                                                              \

@@ -14,9 +14,14 @@ DEFINE_RECORD(SurveyListener, survey_listener,
         FIELD(address, .required = true),
         FIELD(connections));
 
+DEFINE_RECORD(SurveyVerifier, survey_verifier,
+        FIELD(address, .required = true),
+        FIELD(trust));
+
 DEFINE_RECORD(SurveyFolders, survey_folders,
         FIELD(skip),
         FIELD(login),
+        FIELD_LIST(verifiers, survey_verifier, .empty = EMPTY_OMIT),
         FIELD(logins),
         FIELD(scratch.addresses, .empty = EMPTY_OMIT),
         FIELD(scratch.port, .empty = EMPTY_OMIT),
@@ -42,6 +47,7 @@ DEFINE_RECORD(ClientResult, client_result,
         FIELD(logged_in),
         FIELD(login_error, .empty = EMPTY_NULL),
         FIELD(stamp),
+        FIELD(refused_by, .empty = EMPTY_OMIT),
         FIELD_LIST(endpoints, endpoint_result));
 
 DEFINE_RECORD(CnfEtcdNode, cnf_etcd_node,

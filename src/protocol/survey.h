@@ -31,17 +31,27 @@ typedef struct SurveyListener {
 } SurveyListener;
 DECLARE_RECORD_PART(SurveyListener, survey_listener);
 
+/* What a member's file says about client certificates. Those are verified where they are, and never leave a folder. */
+typedef struct SurveyVerifier {
+        const char *address; /* of the first member that has this trusted-ca-file */
+        const char *trust;   /* PEM */
+} SurveyVerifier;
+DECLARE_RECORD_PART(SurveyVerifier, survey_verifier);
+
 /* Each client folder is tried as its owner. */
 typedef struct SurveyFolders {
         char *const *skip; /* addresses that are not tried */
         bool login;
+        SurveyVerifier *verifiers;
+        size_t n_verifiers;
         const json_t *logins; /* { FOLDER: stamp }: a folder that still has this stamp counts as logged in */
         struct {              /* the nodes of a rehearsal, which get no login, and whose IDs are not told */
                 char *const *addresses;
                 unsigned port; /* 0: the usual one */
         } scratch;
-        const json_t *future; /* { FOLDER: { FILE: s } } replaces the content of files; the method sets it */
-        char *const *names;   /* within dhetcd-survey: the folders of one owner */
+        /* The method sets this: { FOLDER: { FILE: s } } replaces files, and { FOLDER: null } omits a folder. */
+        const json_t *future;
+        char *const *names; /* within dhetcd-survey: the folders of one owner */
 } SurveyFolders;
 DECLARE_RECORD_PART(SurveyFolders, survey_folders);
 
@@ -65,7 +75,8 @@ typedef struct ClientResult {
         const char *folder, *error;
         bool logged_in;
         const char *login_error;
-        const char *stamp; /* it changes with the files user and password */
+        const char *stamp;       /* it changes with the files user and password */
+        char *const *refused_by; /* the verifiers that do not accept its certificate */
         EndpointResult *endpoints;
         size_t n_endpoints;
 } ClientResult;

@@ -65,6 +65,12 @@ int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr
         return ask(h, HOST_METHOD(Describe), json_object(), timeout, host_facts_type(), ret, reterr);
 }
 
+int host_describe_after_undo(HostClient *h, const char *job, uint64_t timeout, HostFacts *ret, char **reterr) {
+        json_t *request = for_job(job, NULL, describe_request_write(&(DescribeRequest){ .after_undo = true }));
+
+        return ask(h, HOST_METHOD(Describe), request, timeout, host_facts_type(), ret, reterr);
+}
+
 int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
         return ask(h, HOST_METHOD(Examine), json_object(), timeout, host_facts_type(), ret, reterr);
 }

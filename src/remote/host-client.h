@@ -59,6 +59,8 @@ int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_ch
 /* Describe(), Examine() → the host's facts. The second also has what only a doctor asks for. */
 int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) _must_check_;
 int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) _must_check_;
+int host_describe_after_undo(HostClient *h, const char *job, uint64_t timeout, HostFacts *ret,
+                             char **reterr) _must_check_;
 
 /* AdminUser() → DH_ADMIN_USER as dh_users sets it, sourced in a transient unit. */
 typedef struct HostAdmin {

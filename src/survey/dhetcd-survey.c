@@ -73,7 +73,7 @@ static int add_folder(Owners *owners, Account account, const char *name) {
 }
 
 /* Sorts the client folders by owner. */
-static int list_folders(Owners *owners, char **reterr) {
+static int list_folders(const SurveyFolders *clients, Owners *owners, char **reterr) {
         _cleanup_close_ int fd = open(DH_CLIENT_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
         size_t n = 0;
@@ -92,7 +92,7 @@ static int list_folders(Owners *owners, char **reterr) {
 
                 if (!path)
                         return -ENOMEM;
-                if (find_owner(path, &owner) < 0)
+                if (json_is_null(json_object_get(clients->future, *name)) || find_owner(path, &owner) < 0)
                         continue;
                 if (++n > SURVEY_FOLDERS_MAX)
                         return fail(reterr, -E2BIG, "only the first %u folders are tested", SURVEY_FOLDERS_MAX);
@@ -109,7 +109,7 @@ static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *ans
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = list_folders(&owners, &why);
+        r = list_folders(request->clients, &owners, &why);
         if (r < 0 && answer_add_failure(answer, "the client folders", r, why) < 0)
                 return -ENOMEM;
 

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <sys/stat.h>
 
+#include "basic/certificates.h"
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/threads.h"
@@ -233,7 +234,27 @@ static int try_logins(Folders *folders, char **reterr) {
 
 /* ---- the answer ---- */
 
-static int describe_folder(const Folder *folder, SurveyAnswer *answer, ClientResult *ret) {
+static int verify_certificate(const Folder *folder, const SurveyFolders *input, Pool **pool, ClientResult *result) {
+        _cleanup_certificates_ Certificates chain = {};
+        _cleanup_strv_ char **refused_by = NULL;
+
+        if (!folder->files || certificates_parse(folder->files->cert.text, &chain, NULL) < 0 || chain.n == 0)
+                return 0;
+
+        FOREACH_ITEM (verifier, input, verifiers) {
+                _cleanup_certificates_ Certificates trust = {};
+
+                if (certificates_parse(verifier->trust, &trust, NULL) >= 0 && certificates_find_anchor(&trust, &chain))
+                        continue;
+                if (strv_append(&refused_by, verifier->address) < 0)
+                        return -ENOMEM;
+        }
+
+        result->refused_by = pool_texts(pool, refused_by);
+        return result->refused_by ? 0 : -ENOMEM;
+}
+
+static int describe_folder(const Folder *folder, const SurveyFolders *input, SurveyAnswer *answer, ClientResult *ret) {
         const Folder *login = folder->login ?: folder;
         size_t n = folder->files ? strv_length(folder->files->endpoints) : 0;
 
@@ -261,7 +282,7 @@ static int describe_folder(const Folder *folder, SurveyAnswer *answer, ClientRes
                         .member_id = pool_strdup(&answer->pool, ID_TEXT(try->member_id)),
                 };
         }
-        return 0;
+        return verify_certificate(folder, input, &answer->pool, ret);
 }
 
 static int read_folders(Folders *folders, const SurveyFolders *input, char **reterr) {
@@ -311,7 +332,7 @@ int survey_clients(const SurveyRequest *request, SurveyAnswer *answer, char **re
         }
 
         for (size_t i = 0; i < folders->n; i++) {
-                r = describe_folder(folders->items + i, answer, answer->clients + answer->n_clients++);
+                r = describe_folder(folders->items + i, input, answer, answer->clients + answer->n_clients++);
                 if (r < 0)
                         return r;
         }

@@ -20,7 +20,7 @@ if get_option('fuzz')
     'last-words' : [[], remote, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
     'package' : [[], disk, []],
-    'survey' : [[], kinds, []],
+    'survey' : [[], inspect, []],
   }
   fuzz_all = []
   foreach name, parts : fuzz_targets

@@ -8,7 +8,7 @@ else
     'authorities' : [[], disk],
     'backup-file' : [[], disk],
     'calendar' : [['../../src/cli/verbs/calendar.c'], basic],
-    'checks' : [['view-fixture.c'], kinds],
+    'checks' : [['view-fixture.c'], inspect],
     'client-folder' : [[], survey],
     'cluster-cnf' : [[], disk],
     'config' : [[], basic],

@@ -2,6 +2,7 @@
 
 /* Every check, on views: a healthy cluster, in which one thing after another is made wrong. */
 
+#include "issue-certificate.h"
 #include "test-util.h"
 #include "view-fixture.h"
 
@@ -682,6 +683,64 @@ static void test_baseline(void **state) {
         }
 }
 
+static void set_tls(json_t *facts, size_t host, const Issued *own, const Issued *trusted) {
+        const PortFacts port = { .chain = own->pem, .trust = trusted->pem };
+
+        json_object_set_new(json_object_get(json_array_get(json_object_get(facts, "hosts"), host), "facts"), "tls",
+                            tls_facts_write(&(TlsFacts){ .client = port, .peer = port }));
+}
+
+/* clang-format off */
+#define REFUSED(folder) { S "clients." #folder ".refused_by", "['10.0.0.1']" }
+#define CHANGED { "after_undo", "true" }, { "hosts.1.changed", "true" }
+/* clang-format on */
+
+/* The installation before a rollback, and as the undo would leave it. The first member may trust another CA of the same name instead of the right one. */
+static const struct {
+        const char *words;
+        enum { RIGHT_CA, WRONG_CA_AFTER, WRONG_CA_ALWAYS } trust;
+        Change before[CHANGES_MAX], after[CHANGES_MAX];
+} rollbacks[] = {
+        { NULL, RIGHT_CA, {}, {} },
+        { "peer-transport-security does not verify the certificate of 10.0.0.2", WRONG_CA_AFTER, {}, {} },
+        { NULL, WRONG_CA_ALWAYS, {}, {} },
+        { NULL, WRONG_CA_AFTER, {}, { { "hosts.1.role", "3" } } }, /* ROLE_LEFT */
+        { NULL, WRONG_CA_AFTER, {}, { { M "name", "''" } } },
+        { NULL, WRONG_CA_AFTER, {}, { { "hosts.0.facts.tls.peer.chain", "''" } } },
+        { NULL, WRONG_CA_AFTER, {}, { { "hosts.0.facts.tls.peer.trust", "null" } } },
+        { "10.0.0.2: the trusted-ca-file of client-transport-security", RIGHT_CA, {}, { REFUSED(0) } },
+        { NULL, RIGHT_CA, { REFUSED(0) }, { REFUSED(0) } },
+        { "the client folder root on 10.0.0.2", RIGHT_CA, { REFUSED(0) }, { REFUSED(0), REFUSED(1) } },
+        { NULL, RIGHT_CA, { { S "clients.0.error", "'x'" } }, { { S "clients.0.error", "'x'" }, REFUSED(0) } },
+        { "cannot be used", RIGHT_CA, {}, { { S "clients.0.endpoints.0.error", "'TLS'" } } },
+        { NULL, RIGHT_CA, {}, { { "after_undo", "true" } } },
+        { "an earlier version", RIGHT_CA, {}, { CHANGED } },
+        { NULL, RIGHT_CA, {}, { CHANGED, { F "after_undo", "true" } } },
+        { "checked: late", RIGHT_CA, {}, { CHANGED, { F "after_undo", "true" }, { S "failures", "['late']" } } },
+};
+
+static void test_trust(void **state) {
+        _cleanup_(issued_done) Issued ca = issue("CA", NULL, NID_basic_constraints, "CA:TRUE");
+        _cleanup_(issued_done) Issued other = issue("CA", NULL, NID_basic_constraints, "CA:TRUE");
+        _cleanup_(issued_done) Issued leaf = issue("1", &ca, NID_basic_constraints, "CA:FALSE");
+
+        for (size_t i = 0; i < ELEMENTSOF(rollbacks); i++) {
+                _cleanup_json_ json_t *before = fixture_healthy(), *after = fixture_healthy(), *baseline = NULL;
+                _cleanup_free_ char *said = NULL;
+
+                set_tls(before, 0, &leaf, rollbacks[i].trust == WRONG_CA_ALWAYS ? &other : &ca);
+                set_tls(before, 1, &leaf, &ca);
+                apply(before, rollbacks[i].before);
+                set_tls(after, 0, &leaf, rollbacks[i].trust == RIGHT_CA ? &ca : &other);
+                set_tls(after, 1, &leaf, &ca);
+                apply(after, rollbacks[i].after);
+
+                free(refusals(before, MOMENT_ROLLBACK, NULL, &baseline));
+                said = refusals(after, MOMENT_ROLLBACK, baseline, NULL);
+                assert_refusal(i, said, rollbacks[i].words);
+        }
+}
+
 /* Every row of the table has had a finding in the tests above. */
 static void test_every_row(void **state) {
         for (size_t i = 0; i < n_checks; i++)
@@ -803,6 +862,7 @@ int main(void) {
                 cmocka_unit_test(test_doctor),
                 cmocka_unit_test(test_jobs),
                 cmocka_unit_test(test_baseline),
+                cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_every_row),
                 cmocka_unit_test(test_ended_job),
                 cmocka_unit_test(test_long_line),

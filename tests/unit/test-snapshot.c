@@ -15,6 +15,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
+#include "txn/undo-preview.h"
 
 static void test_take(void **state) {
         char first[DIGEST_HEX_SIZE], again[DIGEST_HEX_SIZE], described[DIGEST_HEX_SIZE];
@@ -546,9 +547,38 @@ static void test_killed(void **state) {
         print_message("killed: %u unchanged, %u half changed, %u changed\n", unchanged, half, changed);
 }
 
+static void expect_preview(const char *name, int changes_it, const char *expected) {
+        _cleanup_(undo_preview_freep) UndoPreview *preview = NULL;
+        _cleanup_free_ char *text = NULL;
+
+        assert_int_equal(undo_preview_open(store, &preview, NULL), 0);
+        assert_int_equal(undo_preview_file(preview, at(name), 100, &text, NULL), changes_it);
+        assert_true(streq(text, expected));
+}
+
+static void test_undo_preview(void **state) {
+        char digest[DIGEST_HEX_SIZE];
+
+        put("lone", "first", 0600, 7);
+        take("one", digest);
+        put("lone", "second", 0600, 7);
+        put("tree/added", "new", 0600, 7);
+        made("one");
+        take("two", digest);
+        put("lone", "third", 0600, 7);
+        made("two");
+
+        expect_preview("lone", 1, "first");
+        expect_preview("tree/added", 1, NULL);
+        expect_preview("tree/c2ca0c898/config.yaml", 0, NULL);
+        put("lone", "somebody else's", 0600, 7);
+        expect_preview("lone", 0, NULL);
+}
+
 int main(void) {
         static const struct CMUnitTest tests[] = {
                 test(test_take),
+                test(test_undo_preview),
                 test(test_change_and_undo),
                 test(test_changed_by_others),
                 test(test_written_all_the_time),

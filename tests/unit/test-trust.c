@@ -6,38 +6,10 @@
 
 #include "basic/string-util.h"
 #include "deephaven/tls/trust.h"
-
-typedef struct Issued {
-        X509 *certificate;
-        EVP_PKEY *key;
-        char *pem;
-} Issued;
+#include "issue-certificate.h"
 
 /* The two CAs have one name, and no certificate has a key identifier. */
 static Issued old_ca, new_ca, issuing, of_old, of_new, of_issuing, self_signed;
-
-static Issued issue(const char *name, const Issued *issuer, int extension, const char *value) {
-        EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_ED25519, NULL);
-        X509_EXTENSION *e = X509V3_EXT_conf_nid(NULL, NULL, extension, value);
-        Issued made = { .certificate = X509_new() };
-        X509 *x = made.certificate;
-
-        assert_true(EVP_PKEY_keygen_init(context) > 0 && EVP_PKEY_keygen(context, &made.key) > 0);
-        X509_set_version(x, 2);
-        X509_NAME_add_entry_by_txt(X509_get_subject_name(x), "CN", MBSTRING_ASC, (const unsigned char *) name, -1, -1,
-                                   0);
-        X509_set_issuer_name(x, X509_get_subject_name(issuer ? issuer->certificate : x));
-        X509_gmtime_adj(X509_getm_notBefore(x), -3600);
-        X509_gmtime_adj(X509_getm_notAfter(x), 3600);
-        X509_set_pubkey(x, made.key);
-        X509_add_ext(x, e, -1);
-        assert_true(X509_sign(x, issuer ? issuer->key : made.key, NULL) > 0);
-        made.pem = certificates_format(&(Certificates){ &x, 1 });
-
-        X509_EXTENSION_free(e);
-        EVP_PKEY_CTX_free(context);
-        return made;
-}
 
 static int make_all(void **state) {
         old_ca = issue("CA", NULL, NID_basic_constraints, "CA:TRUE");
@@ -53,11 +25,8 @@ static int make_all(void **state) {
 static int drop_all(void **state) {
         Issued *all[] = { &old_ca, &new_ca, &issuing, &of_old, &of_new, &of_issuing, &self_signed };
 
-        for (size_t i = 0; i < ELEMENTSOF(all); i++) {
-                X509_free(all[i]->certificate);
-                EVP_PKEY_free(all[i]->key);
-                free(all[i]->pem);
-        }
+        for (size_t i = 0; i < ELEMENTSOF(all); i++)
+                issued_done(all[i]);
         return 0;
 }
 

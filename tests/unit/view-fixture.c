@@ -142,6 +142,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
                 .this_host = streq(json_get_string(entry, "address"), "10.0.0.1"),
                 .role = (HostRole) json_get_integer(entry, "role", ROLE_BYSTANDER),
                 .error = copy_or_null(json_get_string(entry, "error")),
+                .changed = json_is_true(json_object_get(entry, "changed")),
                 .clock_skew = json_get_integer(entry, "skew", 0) * (int64_t) USEC_PER_SEC,
                 .admin = { copy_or_null(json_get_string(admin, "user")), (uint32_t) json_get_integer(admin, "uid", 0),
                            (uint32_t) json_get_integer(admin, "gid", 0) },
@@ -162,6 +163,7 @@ void fixture_view(json_t *description, View *ret) {
 
         *ret = (View){
                 .now = NOW,
+                .after_undo = json_is_true(json_object_get(description, "after_undo")),
                 .cluster = {
                         .source = (ListSource) index_of(json_get_string(description, "list"), sources),
                         .list = calloc(1, sizeof(EtcdMembers)),

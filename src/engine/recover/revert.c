@@ -8,23 +8,121 @@
 #include "basic/error.h"
 #include "basic/failpoint.h"
 #include "engine/cluster/cluster.h"
+#include "engine/gather.h"
 #include "engine/hosts.h"
+#include "engine/judge.h"
 #include "engine/steps/lock.h"
 #include "engine/steps/steps.h"
 #include "undo-job.h"
 
-static int check_host_revertible(Work *w, const Host *h, bool force, char **reterr) {
-        _cleanup_strv_ char **differences = NULL;
-        _cleanup_free_ char *list = NULL;
-        int r = host_compare(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &differences, reterr);
+#define EFFECTS_MAX 3U /* in one refusal */
 
-        if (r < 0 || !differences || !*differences || force)
+/* Marks the hosts that have changed since the job, and describes the first of them in *ret_changes. */
+static int find_changed_hosts(Work *w, View *v, char **ret_changes, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                _cleanup_strv_ char **differences = NULL;
+                _cleanup_free_ char *list = NULL;
+                int r;
+
+                r = host_compare(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &differences, reterr);
+                if (r < 0)
+                        return r;
+
+                view_host(v, h->address)->changed = differences;
+                if (!differences || *ret_changes)
+                        continue;
+
+                list = strv_join(differences, "; ");
+                *ret_changes = format("%s was changed after the node was added: %s", h->address, list ?: "");
+                if (!*ret_changes)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+static int gather_present(Work *w, View *v, char **reterr) {
+        int r;
+
+        view_set_job(v, w);
+        r = view_gather_members(w, v, reterr);
+        if (r < 0)
                 return r;
-        list = strv_join(differences, "; ");
+
+        r = view_gather_hosts(w, DETAIL_FACTS, v);
+        if (r < 0)
+                return r;
+
+        r = judge_obstacles(w, v, MOMENT_ROLLBACK, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_compare_data(w, v);
+        if (r < 0)
+                return r;
+
+        return view_gather_survey(w, 0, v);
+}
+
+/* The findings' own commands are left out: they would mend a damage that is not there yet. */
+static int refuse_harm(const Work *w, const Findings *findings, char **reterr) {
+        _cleanup_free_ char *joined = NULL, *removals = NULL;
+        _cleanup_strv_ char **effects = NULL;
+
+        for (const Finding *f = findings->first; f && strv_length(effects) < EFFECTS_MAX; f = f->next) {
+                _cleanup_free_ char *effect = NULL;
+
+                if (!finding_refuses(f, MOMENT_ROLLBACK))
+                        continue;
+
+                effect = format("%s: %s", f->host ?: "the cluster", f->evidence);
+                if (!effect || strv_append(&effects, effect) < 0)
+                        return -ENOMEM;
+        }
+        if (!effects)
+                return 0;
+
+        joined = strv_join(effects, "; ");
+        removals = strv_join(w->request->nodes, " && dhetcd remove ");
+        if (!joined || !removals)
+                return -ENOMEM;
+
         return fail(reterr, -EUCLEAN,
-                    "%s was changed after the node was added: %s. Roll back later jobs first, or run \"dhetcd rollback "
-                    "--force %s\", which leaves the changed files as they are",
-                    h->address, list ?: "", w->job);
+                    "with the files that the rollback would bring back, the checks fail: %s. To shrink the cluster and "
+                    "keep the present files, run: dhetcd remove %s",
+                    joined, removals);
+}
+
+/* A fault that exists now, or existed before the addition, is not the rollback's. Both go into the new baseline. */
+static int check_after_undo(Work *w, View *v, json_t **ret_baseline, char **reterr) {
+        _cleanup_(findings_done) Findings present = {}, later = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        InspectedHosts hosts;
+        int r;
+
+        r = checks_run(v, MOMENT_ROLLBACK, /* baseline= */ NULL, &present);
+        if (r < 0)
+                return r;
+        if (json_is_object(w->roster.baseline) && json_object_update(present.baseline, w->roster.baseline) < 0)
+                return -ENOMEM;
+
+        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
+        if (r < 0)
+                return r;
+
+        r = inspect_after_undo(&hosts, w->job, v);
+        if (r < 0)
+                return r;
+
+        r = checks_run(v, MOMENT_ROLLBACK, present.baseline, &later);
+        if (r < 0)
+                return r;
+
+        r = refuse_harm(w, &later, reterr);
+        if (r < 0)
+                return r;
+
+        *ret_baseline = TAKE_PTR(present.baseline);
+        return 0;
 }
 
 /* A later job may have brought a CA that the addition did not know. */
@@ -35,24 +133,63 @@ static int trust_present_authorities(Work *w, char **reterr) {
         return r < 0 ? r : work_seed_trust(w, &facts, reterr);
 }
 
-static int check_revertible(Work *w, bool force, char **reterr) {
+static int check_members(Work *w, char **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_free_ char *why = NULL;
         int r;
 
         r = trust_present_authorities(w, reterr);
-        if (r >= 0)
-                r = cluster_members(w, &members, reterr);
-        if (r >= 0 && cluster_check_members(w, members, /* with_new= */ true, &why) < 0)
-                r = fail(reterr, -EUCLEAN, "%s. Later jobs have to be rolled back first; see: dhetcd list",
-                         error_text(why, -EUCLEAN));
-        FOREACH_HOST (h, w, HOSTS_VOTERS)
-                if (r >= 0)
-                        r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
-        FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (r >= 0)
-                        r = check_host_revertible(w, h, force, reterr);
-        return r;
+        if (r < 0)
+                return r;
+
+        r = cluster_members(w, &members, reterr);
+        if (r < 0)
+                return r;
+
+        if (cluster_check_members(w, members, /* with_new= */ true, &why) < 0)
+                return fail(reterr, -EUCLEAN, "%s. Later jobs have to be rolled back first; see: dhetcd list",
+                            error_text(why, -EUCLEAN));
+
+        FOREACH_HOST (h, w, HOSTS_VOTERS) {
+                r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int check_revertible(Work *w, bool force, char **reterr) {
+        _cleanup_json_ json_t *baseline = NULL;
+        _cleanup_free_ char *changes = NULL;
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        r = check_members(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = gather_present(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = find_changed_hosts(w, &v, &changes, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_after_undo(w, &v, &baseline, reterr);
+        if (r < 0)
+                return r;
+
+        /* This comes last, so that --force is advised only where it would be accepted. */
+        if (changes && !force)
+                return fail(reterr, -EUCLEAN,
+                            "%s. Roll back later jobs first, or run \"dhetcd rollback --force %s\", which leaves the "
+                            "changed files as they are",
+                            changes, w->job);
+
+        json_decref(w->roster.baseline);
+        w->roster.baseline = TAKE_PTR(baseline);
+        return 0;
 }
 
 static int insist_on_release(Work *w, const TxnLimits *limits, char **reterr) {

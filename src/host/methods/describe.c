@@ -27,6 +27,7 @@
 #include "disk/origin.h"
 #include "disk/own-address.h"
 #include "disk/roots.h"
+#include "host/after-undo.h"
 #include "host/clients/client-folder.h"
 #include "host/settings.h"
 #include "systemd/unit-dependents.h"
@@ -498,6 +499,12 @@ int describe_run(const Call *c, json_t **ret, char **reterr) {
         r = describe_this_host(c, &facts, reterr);
         if (r < 0)
                 return r;
+
+        if (c->request.describe.after_undo) {
+                r = after_undo_facts(c, &facts, reterr);
+                if (r < 0)
+                        return r;
+        }
 
         *ret = host_facts_write(&facts);
         return *ret ? 0 : -ENOMEM;

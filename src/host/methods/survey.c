@@ -8,6 +8,7 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "host/after-undo.h"
 #include "host/clients/client-edit.h"
 #include "host/clients/client-future.h"
 #include "host/command.h"
@@ -16,12 +17,14 @@
 
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
 
-/* Returns the files that Configure would give the client folders. Caller frees. */
+/* Returns the files that Configure or Undo would give the client folders. Caller frees. */
 static int find_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
         _cleanup_(configure_request_done) ConfigureRequest configure = {};
         const SurveyRequest *request = &c->request.survey;
         int r;
 
+        if (request->after_undo)
+                return after_undo_clients(c, ret, reterr);
         if (!request->configure)
                 return 0;
         if (!c->job)

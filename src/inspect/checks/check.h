@@ -12,13 +12,14 @@ typedef enum Moment {
         MOMENT_GATE,      /* before each promotion */
         MOMENT_VERIFY,    /* after the last one */
         MOMENT_REMOVAL,   /* before a member is removed */
-        MOMENT_SHRUNK,    /* after a removal or a rescue */
+        MOMENT_SHRUNK,    /* after a removal, a rescue or a rollback */
         MOMENT_BACKUP,
         MOMENT_MAINTENANCE, /* before a defragmentation or a renewal */
         MOMENT_MAINTAINED,  /* after one, and after each member of a renewal */
         MOMENT_DOCTOR,
-        MOMENT_RESCUE,  /* before a member goes on alone */
-        MOMENT_RESTORE, /* before all members get the data of a backup */
+        MOMENT_RESCUE,   /* before a member goes on alone */
+        MOMENT_RESTORE,  /* before all members get the data of a backup */
+        MOMENT_ROLLBACK, /* before a finished addition is undone: as it is, then as the undo would leave it */
         _MOMENT_MAX,
 } Moment;
 

@@ -55,9 +55,16 @@ static bool folder_works(const View *v, const ClientResult *client) {
         return !client->error && !client->login_error && has_working_endpoint(v, client);
 }
 
+bool client_is_served_by(const View *v, const ClientResult *client, const ViewHost *h) {
+        FOREACH_ITEM (at, client, endpoints)
+                if (at->error && member_of_endpoint(v, at) == view_member_at(v, h->address))
+                        return false;
+        return folder_works(v, client);
+}
+
 /* A job does not have to mend a folder that did not work before it. Nor does a folder count that a new node got from
  * the package, unless it worked on some host. */
-static bool was_dead(const Examiner *e, const ViewHost *h, const ClientResult *client) {
+bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *client) {
         bool new_node = h->role == ROLE_JOINING || h->role == ROLE_JOINED;
 
         if (new_node)
@@ -78,7 +85,8 @@ static void add_fault(Faults *faults, const ClientResult *client, const char *su
                 return;
         }
 
-        known = !e->baseline || examiner_knows(e, e->check->id, address, key) || was_dead(e, faults->host, client);
+        known = !e->baseline || examiner_knows(e, e->check->id, address, key) ||
+                client_was_dead(e, faults->host, client);
         examiner_note(e, e->check->id, address, key);
 
         group = known ? faults->known : faults->folders;

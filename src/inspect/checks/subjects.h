@@ -16,6 +16,10 @@ HostCheck check_certificate_expires, check_certificate_invalid;
 /* clients.c */
 HostCheck check_clients_broken, check_clients_left_over, check_clients_incomplete;
 
+/* Returns whether a client folder works, and the running member on that host does not refuse it. */
+bool client_is_served_by(const View *v, const ClientResult *client, const ViewHost *h);
+bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *client);
+
 /* config.c */
 HostCheck check_config_strict, check_config_force, check_member_settings, check_new_node_settings;
 MemberCheck check_config_unusable, check_config_list, check_config_state, check_config_own, check_settings_unknown;
@@ -50,6 +54,9 @@ MemberCheck check_learner_state, check_learner_data;
 /* survivor.c */
 ClusterCheck check_quorum_is_lost;
 HostCheck check_survivor, check_survivor_votes, check_room_beside_data, check_left_out_runs, check_backup_age;
+
+/* trust.c */
+HostCheck check_peer_trust, check_client_trust, check_undo_unknown;
 
 /* vendor-files.c */
 HostCheck check_package, check_cnf, check_vendor_files_unknown;

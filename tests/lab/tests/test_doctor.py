@@ -134,7 +134,8 @@ class Doctor(DoctorCase):
                                              ("trusted-ca-file", "soon", "certificate-ends", "expires on")):
                 with self.subTest(key=key, name=name), self.config(lambda text, key=key, name=name: text.replace(
                         self.value(text, key), f"/etc/etcd/dh/{name}.pem")):
-                    also = ["peer-unreachable"] if key == "trusted-ca-file" else []  # it would trust no other member
+                    # With that file it would trust no other member.
+                    also = ["peer-unreachable", "trust-missing"] if key == "trusted-ca-file" else []
                     self.assertIn(f"{name}.pem {says} ", self.wrong(finding, *also)[finding]["evidence"])
         finally:
             self.lab.exec("dh2", ["sh", "-c", "cd /etc/etcd/dh && rm x.key soon.pem past.pem future.pem"])

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Voters are taken out again: by "dhetcd rollback", or because another node of the same job failed."""
 
+import json
 import unittest
 
 from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, LabCase, address, members, states
@@ -127,6 +128,49 @@ class RevertSameCA(Revert, LabCase):
 class RevertNewCA(Revert, LabCase):
     seconds, independent = 40, True
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "new"}}
+
+
+class RevertAfterRenewal(LabCase):
+    """The generator on dh2 makes a CA for the addition, and renews all certificates with it."""
+
+    seconds = 60
+    lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same", "client_auth": "cert"}}
+
+    def on_dh2(self, *argv, expect=SUCCEEDED):
+        done = self.dhetcd(*argv, host="dh2")
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def missing_trust(self):
+        findings = json.loads(self.dhetcd("--json=short", "doctor", host="dh2").stdout)
+        return [f["host"] for f in findings if f["id"] == "trust-missing"]
+
+    def test_the_ca_in_use_stays(self):
+        trust = "/etc/etcd/dh/latest/ssl/ca.crt"
+        self.lab.exec("dh1", ["cp", trust, "/root/old.crt"])
+        self.lab.exec("dh2", ["cp", "/opt/deephaven/installer/cluster.cnf", "/etc/sysconfig/deephaven"])
+        job = self.dhetcd("add", "--no-block", address(3), host="dh2").stdout.strip()
+        self.on_dh2("watch", job)
+        self.on_dh2("renew", "--yes")
+
+        before, list_before = states(self.lab), members(self.lab)
+        for options in ((), ("--force",)):
+            said = self.on_dh2("rollback", "--yes", *options, job, expect=REFUSED)
+            self.assertIn(f"peer-transport-security does not verify the certificate of {address(2)}", said)
+            self.assertIn(f"dhetcd remove {address(3)}", said)
+            self.assertNotIn("--force", said)
+        self.assert_unchanged(before, list_before)
+
+        # The doctor sees the same damage when it is done by hand: to two peers, and to the clients.
+        self.assertEqual(self.missing_trust(), [])
+        self.lab.exec("dh1", ["sh", "-ec", f"cp {trust} /root/new.crt; cp /root/old.crt {trust}"])
+        self.assertEqual(self.missing_trust(), [address(1)] * 3)
+        self.lab.exec("dh1", ["cp", "/root/new.crt", trust])
+
+        self.on_dh2("remove", "--yes", address(3))
+        self.lab.exec("dh1", ["systemctl", "restart", "dh-etcd"])
+        self.lab.wait_healthy(2)
+        self.lab.check_clients()
 
 
 class RevertFaults(LabCase):

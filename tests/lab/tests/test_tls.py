@@ -77,6 +77,7 @@ class Shapes(OwnLabCase):
             for host in ("dh1", "dh2", "dh3"):
                 self.assertEqual(self.trusted(host, cacert) & self.trusted(host, f"{SSL}/ca.crt"), set(), host)
 
+        self.assertNotIn("trust-missing", self.dhetcd("--json=short", "doctor").stdout)
         found = json.loads(self.job_succeeds("--json=short", "cluster", host="dh3"))
         self.assertEqual(sorted(m["role"] for m in found["members"]), ["follower", "follower", "leader"])
         self.job_succeeds("remove", "--yes", address(3), host="dh2")

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "after-undo.h"
+
+#include "basic/certificates.h"
+#include "basic/error.h"
+#include "basic/names.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "host/clients/client-folder.h"
+#include "protocol/method-files.h"
+#include "txn/undo-preview.h"
+
+static int open_preview(const Call *c, UndoPreview **ret, char **reterr) {
+        _cleanup_free_ char *dir = NULL;
+
+        if (!c->job)
+                return fail(reterr, -EINVAL, "\"after_undo\" needs a job");
+
+        dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
+        if (!dir)
+                return -ENOMEM;
+
+        return undo_preview_open(dir, ret, reterr);
+}
+
+static int preview_trust(const UndoPreview *preview, const char *path, Pool **pool, PortFacts *port, char **reterr) {
+        _cleanup_certificates_ Certificates trust = {};
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        if (!path)
+                return 0;
+
+        r = undo_preview_file(preview, path, PEM_SIZE_MAX, &text, reterr);
+        if (r <= 0)
+                return r;
+
+        (void) (certificates_parse(text, &trust, NULL) < 0); /* those before a damaged one count */
+        port->trust = pool_take(pool, certificates_format(&trust));
+        return port->trust ? 0 : -ENOMEM;
+}
+
+/* An addition changes neither the certificates of a member that it finds, nor the paths in its config.yaml. */
+int after_undo_facts(const Call *c, HostFacts *facts, char **reterr) {
+        _cleanup_(undo_preview_freep) UndoPreview *preview = NULL;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        TlsFacts *tls;
+        int r;
+
+        facts->after_undo = true;
+        r = open_preview(c, &preview, reterr);
+        if (r < 0 || !facts->tls)
+                return r;
+
+        r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
+        if (r < 0)
+                return r;
+
+        facts->tls = tls = tls_facts_copy(facts->tls, &facts->pool);
+        if (!tls)
+                return -ENOMEM;
+
+        r = preview_trust(preview, config->peer.trusted_ca_file, &facts->pool, &tls->peer, reterr);
+        if (r < 0)
+                return r;
+
+        return preview_trust(preview, config->client.trusted_ca_file, &facts->pool, &tls->client, reterr);
+}
+
+/* A comment in such a file may have any encoding. */
+static json_t *text_to_json(char *text) {
+        json_t *json = json_string(text);
+
+        if (json)
+                return json;
+
+        for (char *c = text; *c; c++)
+                if ((unsigned char) *c >= 0x80)
+                        *c = '?';
+        return json_string(text);
+}
+
+/* A folder that loses one of these files came with the job, and goes with it. */
+static int preview_folder(const UndoPreview *preview, const ClientFolder *f, json_t *future, char **reterr) {
+        const struct {
+                const char *name, *path;
+        } edited[] = { { "endpoints", f->endpoints.path }, { "cacert", f->cacerts[0].path } };
+        _cleanup_json_ json_t *files = json_object();
+
+        for (size_t i = 0; i < ELEMENTSOF(edited) && edited[i].path; i++) {
+                _cleanup_free_ char *text = NULL;
+                int r;
+
+                r = undo_preview_file(preview, edited[i].path, PEM_SIZE_MAX, &text, reterr);
+                if (r < 0)
+                        return r;
+                if (r == 0)
+                        continue;
+                if (!text) {
+                        (void) json_object_set_new(future, f->name, json_null());
+                        return 0;
+                }
+                if (json_object_set_new(files, edited[i].name, text_to_json(text)) < 0)
+                        return -ENOMEM;
+        }
+        if (json_object_size(files) > 0)
+                (void) json_object_set(future, f->name, files); /* fails for a name that is not UTF-8 */
+        return 0;
+}
+
+int after_undo_clients(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(undo_preview_freep) UndoPreview *preview = NULL;
+        _cleanup_(client_folders_done) ClientFolders folders = {};
+        _cleanup_json_ json_t *future = json_object();
+        int r;
+
+        if (!future)
+                return -ENOMEM;
+
+        r = open_preview(c, &preview, reterr);
+        if (r < 0)
+                return r;
+
+        r = client_folders_read(NULL, &folders, reterr);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < folders.n; i++) {
+                r = preview_folder(preview, folders.items + i, future, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        *ret = TAKE_PTR(future);
+        return 0;
+}
