@@ -20,10 +20,15 @@
 #define CLOCK_MARGIN_SECONDS 5
 
 /* clang-format off */
+/* A whole membership has a key "clients" too, so only its members stand in the file. */
+DECLARE_RECORD_PART(MembershipRecord, renewal_members);
+DEFINE_RECORD(MembershipRecord, renewal_members,
+        FIELD_LIST(members, node_record));
+
 DEFINE_RECORD(Renewal, renewal,
         FIELD_LIST(member, key_pair),
         FIELD_LIST(clients, key_pair),
-        FIELD_RECORD(before, membership_record, .flat = true),
+        FIELD_RECORD(before, renewal_members, .flat = true),
         FIELD_RECORD(answer, renew_answer));
 /* clang-format on */
 
