@@ -3,7 +3,6 @@
 host_sources = files(
   'adopt-settings.c',
   'after-undo.c',
-  'block.c',
   'command.c',
   'defrag-copy.c',
   'dhetcd-host.c',
