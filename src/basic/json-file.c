@@ -26,7 +26,9 @@ int record_take_format(json_t *record, const char *path, char **reterr) {
 json_t *record_with_format(const json_t *record) {
         _cleanup_json_ json_t *copy = json_pack("{si}", "format", RECORD_FORMAT);
 
-        if (json_object_update_missing(copy, (json_t *) record) < 0)
+        /* json_object_update_missing() would drop a member silently when memory runs out. */
+        if (json_object_update(copy, (json_t *) record) < 0 ||
+            json_object_set_new(copy, "format", json_integer(RECORD_FORMAT)) < 0)
                 return NULL;
         return TAKE_PTR(copy);
 }
