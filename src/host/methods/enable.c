@@ -83,7 +83,9 @@ static int run_with_restart(const Call *c, const Script *script, TransferWatch *
 
         r = script_run(c, script, reterr);
         learner_restart_done(&restart);
-        if (r < 0 && restart.late && !watch->stalled)
+
+        /* If the start ended just before the restart, the script has seen etcd stop. */
+        if (r < 0 && restart.requested && !watch->stalled && !watch->is_long)
                 return script_run(c, script, reterr);
         return r;
 }

@@ -55,16 +55,11 @@ static bool has_applied_snapshot(const UnitState *unit) {
 }
 
 /* systemd merges the restart into the running start job, so the script's "systemctl start" goes on waiting.
+ * TryRestartUnit would not do: systemd 247 ignores it for a unit that is still starting.
  * member_restart() does not fit here: it waits, and the event loop is already waiting for the script. */
-static int request_restart(LearnerRestart *l, uint32_t start_job) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        _cleanup_free_ char *start_path = format(SYSTEMD_PATH "/job/%u", (unsigned) start_job);
+static int request_restart(LearnerRestart *l) {
         _cleanup_strv_ char **dependents = NULL;
-        const char *path = NULL;
         int r;
-
-        if (!start_path)
-                return -ENOMEM;
 
         r = unit_list_dependents(l->call->bus, DH_ETCD_UNIT, &dependents, NULL);
         if (r < 0)
@@ -72,12 +67,12 @@ static int request_restart(LearnerRestart *l, uint32_t start_job) {
         if (dependents)
                 return 0;
 
-        r = sd_bus_call_method(l->call->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "TryRestartUnit", NULL,
-                               &reply, "ss", DH_ETCD_UNIT, "fail");
+        r = sd_bus_call_method(l->call->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "RestartUnit", NULL, NULL,
+                               "ss", DH_ETCD_UNIT, "fail");
         if (r < 0)
                 return r;
 
-        l->late = sd_bus_message_read(reply, "o", &path) < 0 || !streq(path, start_path);
+        l->requested = true;
         call_event(l->call, EVENT_STEP_PROGRESS, LOG_INFO,
                    "etcd has applied the leader's snapshot and does not serve yet; restarting it once");
         return 0;
@@ -113,7 +108,7 @@ static int consider_restart(LearnerRestart *l) {
         if (now_boot() < l->applied + GRACE)
                 return 1;
 
-        return request_restart(l, unit.job);
+        return request_restart(l);
 }
 
 /* After an error etcd is left alone, which only costs time. */

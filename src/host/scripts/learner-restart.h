@@ -12,7 +12,7 @@ typedef struct LearnerRestart {
         const Call *call;
         const char *data_path;
         uint64_t created, applied; /* when the database and the applied snapshot were first seen; CLOCK_BOOTTIME */
-        bool late;                 /* the start had just ended, so the vendor's script may have seen etcd stop */
+        bool requested;
         sd_event_source *timer;
 } LearnerRestart;
 

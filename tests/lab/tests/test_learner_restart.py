@@ -14,8 +14,7 @@ DEPENDENT = "[Unit]\nPartOf=dh-etcd.service\n[Service]\nExecStart=/usr/bin/tail 
 
 class LearnerRestart(LabCase):
     seconds, independent = 40, True
-    lab_options = {"hosts": 2, "members": 1, "keys": 300, "meson_options": ["-Dfailpoints=true"],
-                   "switches": {"ca": "same"}}
+    lab_options = {"hosts": 2, "members": 1, "keys": 300, "switches": {"ca": "same"}}
 
     def setUp(self):
         """After a start, etcd has only the entries since its last snapshot, as if it had compacted its log."""
@@ -62,8 +61,8 @@ class LearnerRestart(LabCase):
         self.assertEqual(len(self.add_and_roll_back()), 1)
 
 
-class LearnerRestartEtcd34(LearnerRestart):
-    lab_options = {**LearnerRestart.lab_options, "etcd_version": "3.4.23"}
+class LearnerRestartOldest(LearnerRestart):
+    lab_options = {**LearnerRestart.lab_options, "suite": "bullseye", "etcd_version": "3.4.23"}
 
 
 if __name__ == "__main__":
