@@ -70,15 +70,6 @@ bool host_outcome_find(const char *job, HostOutcome *ret) {
         return outcome_file_load(path, ret, NULL) != -ENOENT;
 }
 
-json_t *host_outcome_read(const char *job) {
-        _cleanup_free_ char *path = format("%s/%s/outcome.json", DHETCD_HOST_DIR, job);
-        _cleanup_json_ json_t *v = NULL;
-
-        if (json_file_read(path, &v, NULL) == -ENOENT)
-                return NULL;
-        return json_get_string(v, "outcome") ? TAKE_PTR(v) : json_object();
-}
-
 int host_records_check(const char *job, char **reterr) {
         static const char *const names[] = { "plan.json", "outcome.json" };
 

@@ -44,9 +44,5 @@ char *host_outcome_path(const char *job);
 /* Returns whether the job has ended here. An unreadable record counts as an end, and leaves *ret empty. */
 bool host_outcome_find(const char *job, HostOutcome *ret);
 
-/* How the job ended here: { "outcome", "by": ADDRESS, "time_usec" }; NULL where it has not. One that cannot be read is
- * an outcome nobody knows, {}: nothing may be done any more. */
-json_t *host_outcome_read(const char *job);
-
 /* Checks that the host's copy of a job's plan and its outcome can be read, where they exist. */
 int host_records_check(const char *job, char **reterr) _must_check_;
