@@ -51,7 +51,7 @@ typedef struct SurveyFolders {
         } scratch;
         /* The method sets this: { FOLDER: { FILE: s } } replaces files, and { FOLDER: null } omits a folder. */
         const json_t *future;
-        char *const *names; /* within dhetcd-survey: the folders of one owner */
+        char *const *names; /* no field: within dhetcd-survey, the folders of one owner */
 } SurveyFolders;
 DECLARE_RECORD_PART(SurveyFolders, survey_folders);
 

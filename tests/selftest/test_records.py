@@ -13,6 +13,7 @@ STRUCT = """typedef struct Lease {
         struct { int64_t uid; } from, to;
         const Host *hosts;
         size_t n_hosts;
+        int fd; /* no field: it is local */
 } Lease;"""
 FIELDS = {"job": 'FIELD(job, .key = ")")', "by": "FIELD(by)", "from.uid": "FIELD(from.uid)", "to.uid": "FIELD(to.uid)",
           "hosts": "FIELD_LIST(hosts, host)"}
