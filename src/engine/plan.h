@@ -35,8 +35,8 @@ typedef struct Plan {
         int (*undo_commit)(struct Work *w, char **reterr); /* as TxnOps has it */
         /* Undoes requests of this host that reached etcd after another host had rolled the job back. */
         int (*undo_late)(struct Work *w, char **reterr);
-        /* Repeats the steps after the point of no return for a host that has missed them. Without the function, the host
- * gets the step "finish" if the plan has it. */
+        /* Repeats the steps after the point of no return for a host that has missed them. Without the function, the
+         * host gets the step "finish" if the plan has it. */
         int (*finish_host)(struct Work *w, struct Host *h, char **reterr);
 
         /* ---- the end; the caller frees the sentences ---- */

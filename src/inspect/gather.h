@@ -116,5 +116,6 @@ int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags fla
 
 /* ---- gather-undo.c ---- */
 
-/* Turns the complete view of a finished addition into the one that its rollback would leave: the new nodes have left, and the trusted certificates and the client folders are those that the undo brings back. */
+/* Turns the complete view of a finished addition into the one that its rollback would leave: the new nodes have left,
+ * and the trusted certificates and the client folders are those that the undo brings back. */
 int inspect_after_undo(const InspectedHosts *hosts, const char *job, View *v) _must_check_;

@@ -243,7 +243,8 @@ typedef struct HostRequest {
 #undef MEMBER
 } HostRequest;
 
-/* Refuses an invalid argument with -EINVAL, and ignores an unknown one. The request borrows from `json`. The caller calls host_request_done() also after a failure. */
+/* Refuses an invalid argument with -EINVAL, and ignores an unknown one. The request borrows from `json`. The caller
+ * calls host_request_done() also after a failure. */
 int host_request_read(const char *method, const json_t *json, HostRequest *ret, char **reterr) _must_check_;
 void host_request_done(HostRequest *request);
 

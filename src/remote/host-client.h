@@ -79,7 +79,8 @@ int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t ti
 /* Recall(job): what this host knows of a job. */
 int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, char **reterr) _must_check_;
 
-/* TakeLock(job, from, coordinator): what any of the lost hosts `from` has locked, or nobody, is from now on locked by `coordinator`, and no other host's calls are heeded. */
+/* TakeLock(job, from, coordinator): what any of the lost hosts `from` has locked, or nobody, is from now on locked by
+ * `coordinator`, and no other host's calls are heeded. */
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
                    TakeLockAnswer *ret, char **reterr) _must_check_;
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* dhetcd-survey: the main process of dhetcd-survey-PID.service. It reads a request (protocol/survey.h) from its standard
- * input, and writes the answer to its standard output. It starts as root only to give each part to the right account:
- * this process opens no connection, and reads no file of another account. */
+/* dhetcd-survey: the main process of dhetcd-survey-PID.service. It reads a request (protocol/survey.h) from its
+ * standard input, and writes the answer to its standard output. It starts as root only to give each part to the right
+ * account: this process opens no connection, and reads no file of another account. */
 
 #include <curl/curl.h>
 #include <fcntl.h>

@@ -70,7 +70,8 @@ static bool has_content(const TreeEntry *e, const char *digest) {
         return tree_is_there(e) && S_ISREG(e->st.st_mode) && streq(e->content, digest);
 }
 
-/* A link may change between the read and realpath(). Its owner gains nothing by that: an earlier text is returned only for a file whose present content was read. */
+/* A link may change between the read and realpath(). Its owner gains nothing by that: an earlier text is returned only
+ * for a file whose present content was read. */
 int undo_preview_file(const UndoPreview *p, const char *path, size_t max, char **ret, char **reterr) {
         _cleanup_free_ char *real = realpath(path, NULL), *text = NULL, *copy = NULL;
         char present[DIGEST_HEX_SIZE];

@@ -11,5 +11,6 @@ int undo_preview_open(const char *dir, UndoPreview **ret, char **reterr) _must_c
 UndoPreview *undo_preview_free(UndoPreview *p);
 DEFINE_CLEANUP(UndoPreview *, undo_preview_free)
 
-/* Returns 0 if the file at `path` stays as it is, or cannot be read now. Returns 1 if the undo changes it, with its later text in *ret, or NULL if it is removed. The file may be another account's, and a link. */
+/* Returns 0 if the file at `path` stays as it is, or cannot be read now. Returns 1 if the undo changes it, with its
+ * later text in *ret, or NULL if it is removed. The file may be another account's, and a link. */
 int undo_preview_file(const UndoPreview *p, const char *path, size_t max, char **ret, char **reterr) _must_check_;

@@ -695,7 +695,8 @@ static void set_tls(json_t *facts, size_t host, const Issued *own, const Issued 
 #define CHANGED { "after_undo", "true" }, { "hosts.1.changed", "true" }
 /* clang-format on */
 
-/* The installation before a rollback, and as the undo would leave it. The first member may trust another CA of the same name instead of the right one. */
+/* The installation before a rollback, and as the undo would leave it. The first member may trust another CA of the same
+ * name instead of the right one. */
 static const struct {
         const char *words;
         enum { RIGHT_CA, WRONG_CA_AFTER, WRONG_CA_ALWAYS } trust;

@@ -6,8 +6,8 @@
 #include "engine/work.h"
 
 /* Locks every host and makes sure that an addition that succeeded can be rolled back: the member list is the plan's
- * with the new node, all are in quorum, the files that the undo brings back pass the checks, and, unless `force`, no host was changed since it was unlocked. On failure call
- * work_end_revert_check(). */
+ * with the new node, all are in quorum, the files that the undo brings back pass the checks, and, unless `force`, no
+ * host was changed since it was unlocked. On failure call work_end_revert_check(). */
 int work_check_revert(Work *w, bool force, char **reterr) _must_check_;
 
 /* Refuses the rollback because of `why` and unlocks every host, waiting for unreachable ones. Returns 0, or TXN_STUCK

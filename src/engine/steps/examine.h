@@ -16,8 +16,8 @@ typedef int (*ExamineStage)(Work *w, Examined *x, char **reterr);
 
 /* Without any flag everything is examined. */
 typedef enum ExamineFlags {
-        /* The job mends a broken cluster. It waits for no other job, and sets the vendor's cluster ID itself. The view has
- * the hosts' facts, and of the cluster only what list_members() gathers. */
+        /* The job mends a broken cluster. It waits for no other job, and sets the vendor's cluster ID itself. The view
+         * has the hosts' facts, and of the cluster only what list_members() gathers. */
         EXAMINE_MENDS = 1 << 0,
         EXAMINE_THIS_HOST = 1 << 1,  /* no other host is asked, and no job is waited for */
         EXAMINE_REPEATABLE = 1 << 2, /* the lock waits for other jobs, and examines again if they changed the members */

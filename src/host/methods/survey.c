@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Survey: what this host can reach (protocol/survey.h). A method has no internet socket, so dhetcd-survey tries in a unit of
- * its own. */
+/* Survey: what this host can reach (protocol/survey.h). A method has no internet socket, so dhetcd-survey tries in a
+ * unit of its own. */
 
 #include "protocol/survey.h"
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whether a member's trusted-ca-files verify those who connect to it. A running etcd trusts what the files had at its start, so no connection shows that they have lost a CA. */
+/* Whether a member's trusted-ca-files verify those who connect to it. A running etcd trusts what the files had at its
+ * start, so no connection shows that they have lost a CA. */
 
 #include "basic/certificates.h"
 #include "subjects.h"
