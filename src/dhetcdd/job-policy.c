@@ -134,6 +134,12 @@ const char *job_follow_verb(const Job *j) {
 static JobState rollback_ending(const Job *j, const JobResult *result, char **ret_text) {
         _cleanup_free_ char *nodes = strv_join(j->nodes, ", ");
 
+        if (result->state == TXN_FAILED && result->went_back) {
+                *ret_text =
+                        format("removed from the cluster: %s; %s", nodes ?: "", result->reason ?: "see its journal");
+                return JOB_FAILED;
+        }
+
         switch (result->state) {
         case TXN_ROLLED_BACK:
                 *ret_text = format("%s; removed from the cluster: %s", j->why_revert ?: "rolled back", nodes ?: "");

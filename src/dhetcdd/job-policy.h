@@ -32,6 +32,7 @@ typedef struct JobResult {
         const char *reason;  /* from the log, or why the unit failed; may be NULL */
         const char *summary; /* the worker's own words for a success; may be NULL */
         bool skipped_lock;   /* the job found nothing to do */
+        bool went_back;      /* as txn_went_back() says */
 } JobResult;
 
 /* Returns the state in which the job ends, with its text in *ret_text: NULL if memory runs out. */

@@ -565,3 +565,10 @@ const char *txn_advice_of(const TxnRecords *records) {
         }
         return NULL;
 }
+
+bool txn_went_back(const TxnRecords *records) {
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, "back"))
+                        return true;
+        return false;
+}

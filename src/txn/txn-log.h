@@ -108,3 +108,6 @@ bool txn_was_stuck(const TxnRecords *records, const char *why, const char *advic
 bool txn_is_at_end(const TxnRecords *records);
 /* The sentence on what else to do, of the newest "end"; borrowed, NULL where none. */
 const char *txn_advice_of(const TxnRecords *records);
+
+/* Returns whether the point of no return is undone. Such a transaction may still end as failed. */
+bool txn_went_back(const TxnRecords *records);

@@ -26,7 +26,7 @@ struct Dispatcher {
 static void dispatch(Dispatcher *d);
 
 /* Adds what the log says about a success. The result points into `scratch`. */
-static void read_success(const JobStore *s, const Job *j, JobView *scratch, JobResult *result) {
+static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobResult *result) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         const JobStep *lock;
         JobNotes notes;
@@ -38,6 +38,7 @@ static void read_success(const JobStore *s, const Job *j, JobView *scratch, JobR
         lock = job_view_find_step(scratch, "lock");
         result->skipped_lock = lock && streq(lock->state, "skipped");
         result->summary = notes.summary;
+        result->went_back = txn_went_back(records);
 }
 
 static void end_displaced(JobStore *s, const Job *j, TxnState log) {
@@ -62,14 +63,14 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reaso
         d->run = job_run_free(d->run);
         s->queue.active = NULL;
 
-        if (log == TXN_SUCCEEDED)
-                read_success(s, j, &scratch, &result);
+        if (log == TXN_SUCCEEDED || log == TXN_FAILED)
+                read_result(s, j, &scratch, &result);
         state = job_ending(j, &result, &text);
 
         end_displaced(s, j, log);
         if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
                 schedules_end(s->bus, j->nodes);
-        if (state == JOB_SUCCEEDED || state == JOB_FAILED) /* a rollback, if there was one, was refused */
+        if (state == JOB_SUCCEEDED || state == JOB_FAILED) /* a rollback, if there was one, has ended */
                 j->revert = false;
         job_end(s, j, state, text ?: job_state_to_string(state));
 }

@@ -152,7 +152,8 @@ static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) 
         r = job_read_log(j, m->store.dir, &records, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
-        r = job_check_rollback_log(j, txn_state_of(records), txn_was_committed(records), &why);
+        r = job_check_rollback_log(j, txn_state_of(records), txn_was_committed(records) && !txn_went_back(records),
+                                   &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
         return 0;

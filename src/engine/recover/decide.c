@@ -13,10 +13,8 @@ Course choose_course(const TxnRecords *records, bool retry) {
 }
 
 JobEnd choose_end(const TxnRecords *records) {
-        /* A rollback of a finished job may end as failed. */
-        FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "back"))
-                        return END_BACK;
+        if (txn_went_back(records))
+                return END_BACK;
 
         return txn_state_of(records) == TXN_ROLLED_BACK || !txn_was_committed(records) ? END_BACK : END_FORWARD;
 }

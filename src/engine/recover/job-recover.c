@@ -182,7 +182,8 @@ int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
                 return job_recover(w, &(Recovery){ .limits = how->limits, .retry = true }, ret, reterr);
 
         if (txn_is_back(w->transaction))
-                return refuse_revert(w, how, /* has_locked= */ false, "it is rolled back already", ret, reterr);
+                /* dhetcdd has restarted before it saw the end */
+                return take_state(txn_state_of(records), ret);
 
         r = recall(w, /* needs_etcd= */ true, NULL, &why);
         if (r < 0)

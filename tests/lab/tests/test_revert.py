@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, LabCase, address, members, states
+from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, At, LabCase, address, members, states
 
 LOCK = "/var/lib/dhetcd/host/lock.json"
 
@@ -128,6 +128,24 @@ class RevertSameCA(Revert, LabCase):
 class RevertNewCA(Revert, LabCase):
     seconds, independent = 40, True
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "new"}}
+
+
+class RevertIsVerified(LabCase):
+    seconds = 45
+    lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}, "meson_options": ["-Dfailpoints=true"]}
+
+    def test_a_client_breaks_meanwhile(self):
+        self.add(address(2))
+        job = self.newest_job()["job"]
+        password = "/etc/sysconfig/deephaven/etcd/client/schema/password"
+        fault = At(self, "undo.commit.applied", lambda: self.lab.exec("dh1", ["tee", password], input="wrong\n"))
+        done = self.dhetcd("rollback", "--yes", job)
+        fault.done()
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        self.assertRegex(self.job(job)["text"], f"^removed from the cluster: {address(2)}; .*a check now fails.*schema")
+        self.assertEqual(len(members(self.lab)), 1)
+        self.assert_nothing_left()
+        self.assertIn("there is nothing to roll back", self.dhetcd("rollback", "--yes", job).stderr)
 
 
 class RevertAfterRenewal(LabCase):
