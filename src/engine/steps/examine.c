@@ -107,13 +107,6 @@ static int gather_members(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-/* The data comes before the hosts: a member's data counts even if its host is left out. */
-static int gather_data(Work *w, Examined *x, char **reterr) {
-        if (has_flag(w, EXAMINE_MENDS))
-                return 0;
-        return view_compare_data(w, &x->view);
-}
-
 /* ---- the hosts ---- */
 
 int examine_require_hosts(Work *w, Examined *x, char **reterr) {
@@ -173,16 +166,23 @@ int examine_refuse_early(Work *w, Examined *x, char **reterr) {
         return judge_refusals(w, &x->view, w->plan->examination->moment, reterr);
 }
 
-static int gather_survey(Work *w, Examined *x, char **reterr) {
+/* These take the longest, so whatever else refuses the job does so first. */
+static int gather_data_and_survey(Work *w, Examined *x, char **reterr) {
         int r;
 
-        if (has_flag(w, EXAMINE_MENDS | EXAMINE_THIS_HOST))
+        if (has_flag(w, EXAMINE_MENDS))
                 return 0;
 
         r = examine_refuse_early(w, x, reterr);
         if (r < 0)
                 return r;
 
+        r = view_compare_data(w, &x->view);
+        if (r < 0)
+                return r;
+
+        if (has_flag(w, EXAMINE_THIS_HOST))
+                return 0;
         return view_gather_survey(w, w->plan->examination->survey, &x->view);
 }
 
@@ -201,10 +201,9 @@ int examine_run(Work *w, char **reterr) {
                 connect_hosts,
                 gather_members,
                 kind->check_members,
-                gather_data,
                 gather_hosts,
                 kind->check_hosts ?: examine_require_hosts,
-                gather_survey,
+                gather_data_and_survey,
                 kind->judge ?: examine_judge,
                 kind->conclude,
         };

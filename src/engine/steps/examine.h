@@ -36,8 +36,8 @@ typedef struct Examination {
         ExamineStage list_members;  /* NULL: examine_list_members() */
         ExamineStage choose_hosts;  /* fills in the roster; NULL: choose_all_members() */
         ExamineStage check_members; /* the view has the members' status and metrics */
-        ExamineStage check_hosts;   /* and their data, and the hosts' facts; NULL: examine_require_hosts() */
-        ExamineStage judge;         /* and the survey; NULL: examine_judge() */
+        ExamineStage check_hosts;   /* and the hosts' facts; NULL: examine_require_hosts() */
+        ExamineStage judge;         /* and the members' data, and the survey; NULL: examine_judge() */
         ExamineStage conclude;
 } Examination;
 
