@@ -127,6 +127,10 @@ on; null for this one) and *fixable*.
 *lock-left*
 	A host is locked by a job that has ended on its own host, or whose host does not answer.
 
+*start-blocked*
+	A job had blocked the start of a member, and its host was unlocked before the job ended. The block stays until you remove it,
+	because the data directory may be half exchanged. Jobs that restart members are refused until then.
+
 *job-stuck*, *job-open*
 	A job is stuck; a job is running (a note), which may be the cause of other findings.
 

@@ -39,8 +39,8 @@ them, and again before it unlocks the hosts. If a check newly fails then, the jo
 ## Units that depend on etcd
 
 systemd stops a unit with *Requires=*, *BindsTo=* or *PartOf=dh-etcd.service* whenever it stops etcd. The plan and the first step of
-a job name such units on each host whose member may be stopped, and the job starts them again after etcd. They stay stopped
-where the member is removed. While a job has a member stopped, nobody else can start it; see *dhetcdd*(8).
+a job name such units on each host whose member may be stopped, and the job starts them again after etcd, or warns. They stay
+stopped where the member is removed. While a job has a member stopped, nobody else can start it; see *dhetcdd*(8).
 
 # THE STEPS
 

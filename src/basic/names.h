@@ -23,7 +23,6 @@
 #define DHETCD_STATE_DIR "/var/lib/dhetcd"
 #define DHETCD_JOBS_DIR DHETCD_STATE_DIR "/jobs" /* on the job's host: jobs/JOB/… */
 #define JOB_LOST_HOSTS_FILE "lost-hosts.json"    /* jobs/JOB/…: hosts that it has ended without */
-#define JOB_VOTER_HISTORY_NOTE "voter-history"   /* in a job's log; the note "voters" is a rescue's own */
 #define JOB_NEWS_FILE "news.json"                /* jobs/JOB/…: sentences on such hosts, for dhetcdd to pass on */
 #define DHETCD_CHANGES_FILE "changes.json"       /* in it: what the job has changed of hosts' files */
 #define DHETCD_HOST_DIR DHETCD_STATE_DIR "/host" /* on every host: host/lock.json, host/JOB/… */

@@ -26,10 +26,6 @@ int host_lock_read(HostLock *ret, char **reterr) _must_check_; /* 1 if locked, 0
 char *host_plan_path(const char *job);
 bool host_plan_find(const char *job, PortablePlan *ret); /* false if there is none, or it cannot be read */
 
-/* A note in the log of a job that was taken over: {"from": ADDRESS} where it is worked on since, {"by": ADDRESS,
- * "outcome": …} on its own host. */
-#define JOB_TAKEOVER_NOTE "taken-over"
-
 /* How a job ended on this host. */
 typedef struct HostOutcome {
         Pool *pool;

@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "forecast.h"
+#include "inspect/checks/check.h"
 
 void member_announce_dependents(Work *w) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
@@ -19,12 +20,24 @@ void member_announce_dependents(Work *w) {
                                    ", and stay stopped once the member is removed: %s. Remove that dependency before "
                                    "you start them again",
                                    h->address, units);
-                else if (forecast_stops_member(w, h))
+                else if (forecast_stops_member(w, h)) {
+                        h->dependents = strv_copy(h->facts.unit.dependents);
                         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
                                    "%s: These units are stopped whenever " DH_ETCD_UNIT
                                    " is, and started again after it: %s",
                                    h->address, units);
+                }
         }
+}
+
+void member_check_dependents(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                STRV_FOREACH (unit, h->dependents)
+                        if (!strv_contains(h->facts.unit.dependents, *unit))
+                                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
+                                           "%s: %s ran before the job, and is not running now. On that host, see: "
+                                           "systemctl status %s",
+                                           h->address, *unit, shell_word(*unit, "UNIT"));
 }
 
 int member_retire(Work *w, Host *h, char **reterr) {

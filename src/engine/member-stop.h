@@ -8,6 +8,9 @@
 /* Names the units that systemd will stop together with a member, from the roster's facts. */
 void member_announce_dependents(Work *w);
 
+/* Warns of those that do not run again, by the newest facts. After a crash only their hosts' journals do. */
+void member_check_dependents(Work *w);
+
 /* For a member that has left the cluster: stops and disables its etcd, and moves its data aside. The job must have
  * locked the host. */
 #define MEMBER_RETIRE_STEP "remove-stop" /* names the calls, and the folder of the data */

@@ -18,6 +18,7 @@ static void host_done(Host *h) {
         free(h->client_url);
         host_facts_done(&h->facts);
         free(h->hostname);
+        strv_free(h->dependents);
         json_decref(h->changes);
         json_decref(h->logins);
         json_decref(h->relayed);

@@ -42,6 +42,7 @@ typedef struct Host {
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */
         char *hostname;               /* as it said when the plan was made; or NULL */
+        char **dependents;            /* the units that ran before the job, and stop with its member; owned */
         json_t *changes;              /* of its files, once the job is done; owned */
         json_t *logins;  /* { FOLDER: stamp } of its client folders that have logged in (protocol/survey.h); owned */
         json_t *relayed; /* the units of scripts there whose output this host's journal has; NULL: not known; owned */

@@ -112,6 +112,7 @@ typedef struct HostFacts {
                 bool job;                         /* one is queued, or under way */
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
                 char *const *dependents;          /* the active units that systemd stops with it */
+                bool blocked;                     /* START_BLOCK_PATH exists */
         } unit;
         struct {
                 const char *exempt; /* HTTPS_PROXY is set for dh-etcd, and NO_PROXY is this; NULL: it is not set */

@@ -560,6 +560,7 @@ static const struct {
         { MOMENT_PREFLIGHT,
           "systemctl unmask --runtime dh-etcd.service",
           { { NEW "unit", "{'load_state':'masked','unit_file_state':'masked-runtime'}" } } },
+        { MOMENT_MAINTENANCE, "rm /etc/systemd/system/dh-etcd.service.d/", { { F "unit.blocked", "true" } } },
         { MOMENT_PREFLIGHT, "is already running", { { NEW "unit.active_state", "'activating'" } } },
         { MOMENT_PREFLIGHT, "port 2380 is already in use", { { NEW "listening", "[2380]" } } },
         { MOMENT_PREFLIGHT, "NO_PROXY does not name 10.0.0.1", { { NEW "proxy", "{'exempt':''}" } } },

@@ -8,6 +8,7 @@
 
 #include "basic/error.h"
 #include "engine/cluster/data-check.h"
+#include "engine/member-stop.h"
 #include "engine/notes.h"
 #include "engine/recover/lost-host.h"
 #include "engine/retry.h"
@@ -104,6 +105,7 @@ int verify_apply(void *world, char **reterr) {
                         return r;
         }
 
+        member_check_dependents(w);
         if (!how->after)
                 return 0;
         return how->after(w, reterr);

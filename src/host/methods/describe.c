@@ -30,6 +30,7 @@
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
 #include "host/settings.h"
+#include "systemd/stopped-member.h"
 #include "systemd/unit-dependents.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
@@ -483,6 +484,7 @@ int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         add_unit(ret, &unit);
         if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)
                 ret->unit.dependents = pool_texts(&ret->pool, dependents);
+        ret->unit.blocked = path_exists(START_BLOCK_PATH) > 0;
         add_proxy(ret, &unit);
         ret->package_digest = package_digest(&ret->pool);
         ret->listening = pool_take_json(&ret->pool, listening());

@@ -5,6 +5,7 @@
 #include <arpa/inet.h>
 
 #include "subjects.h"
+#include "systemd/stopped-member.h"
 
 #define LINE_CONTEXT 100
 
@@ -125,6 +126,20 @@ void check_unit_masked(Examiner *e, const ViewHost *h) {
                 finding_add(e, h->address, NULL,
                             "%s is masked and cannot be started. On that host, run: systemctl unmask%s %s",
                             DH_ETCD_UNIT, streq(file, "masked-runtime") ? " --runtime" : "", DH_ETCD_UNIT);
+}
+
+/* The block on a locked host is its job's, and a new node's is lifted before its first start. */
+void check_start_blocked(Examiner *e, const ViewHost *h) {
+        if (!h->facts.unit.blocked || h->facts.lock.job || !view_member_at(e->view, h->address) ||
+            h->role == ROLE_JOINING)
+                return;
+
+        finding_command(
+                finding_add(
+                        e, h->address, NULL,
+                        "a job that was unlocked before its end has left the start of " DH_ETCD_UNIT
+                        " blocked. Make sure that the data directory has the cluster's data before you lift the block"),
+                h->address, "rm " START_BLOCK_PATH " && systemctl daemon-reload");
 }
 
 /* Of an address in network order. */

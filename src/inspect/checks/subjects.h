@@ -47,8 +47,8 @@ HostCheck check_backup_room, check_new_node_room;
 MemberCheck check_member_room, check_quota, check_fragmentation;
 
 /* startup.c */
-HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_unit_masked, check_proxy, check_node_in_use,
-        check_port_in_use;
+HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_unit_masked, check_start_blocked, check_proxy,
+        check_node_in_use, check_port_in_use;
 MemberCheck check_learner_state, check_learner_data;
 
 /* survivor.c */

@@ -57,6 +57,8 @@ const Check checks[] = {
           "The voters do not have the same data", .once = check_data },
         { "lock-left",            "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EBUSY,
           "A host is locked by a job that is no longer running", .host = check_lock_left },
+        { "start-blocked",        "error",   { R, _, _, W, _, _, R, _, W, _, _, _ }, -EPERM,
+          "A member cannot be started again once it stops", .host = check_start_blocked },
         { "job-stuck",            "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EBUSY,
           "A job is stuck", .host = check_job_stuck },
         { "job-open",             "note",    { _, _, _, _, _, _, _, _, W, _, _, _ }, -EBUSY,

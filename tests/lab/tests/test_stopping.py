@@ -2,6 +2,7 @@
 """Every kind that stops or restarts a member, on hosts where a watchdog keeps starting etcd and other units need it."""
 
 import contextlib
+import json
 import unittest
 
 from kinds import KindCase
@@ -189,6 +190,7 @@ class StoppingInterrupted(StoppingCase):
         self.watch(job, "succeeded")
         self.assertRegex(self.warnings("dh1", job), r"site-app\.service .* cannot be started again")
         self.assertRegex(self.warnings("dh1", job), r"site-part\.service .* is still starting")
+        self.assertIn("site-app.service ran before the job, and is not running now", self.warnings("dh1", job))
 
     def test_3_boot_ends_the_block_of_a_defragmentation(self):
         self.systemctl("dh1", "disable", "--now", "dhetcd-recover.service", "dhetcd-recover.timer")
@@ -208,7 +210,8 @@ class StoppingInterrupted(StoppingCase):
         self.call("Unlock", "0123abcd")
         self.assert_blocked("dh1")
         self.assertIn(f"run: rm {BLOCK}", self.warnings("dh1", "0123abcd"))
-        self.lab.exec("dh1", ["rm", BLOCK])
+        findings = {finding["id"]: finding for finding in json.loads(self.dhetcd("doctor", "--json=short").stdout)}
+        self.lab.exec("dh1", ["sh", "-c", findings["start-blocked"]["command"]])
         self.systemctl("dh1", "start", "dh-etcd")
 
 
