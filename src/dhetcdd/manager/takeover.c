@@ -21,7 +21,7 @@ int takeover_read_plan(const char *job, PortablePlan *ret, char **reterr) {
                             SHORT(job));
         if (r < 0)
                 return r;
-        if (!streq(ret->job.job, job) || !job_nodes_are_valid(ret->job.nodes) || !ret->plan.hosts || !ret->authorities)
+        if (!streq(ret->job.job, job) || !job_nodes_are_valid(ret->job.nodes) || !ret->authorities)
                 return fail(reterr, -EBADMSG, "%s is damaged; try the command on another host of the job", path);
         return 0;
 }
@@ -42,6 +42,10 @@ static int make_job(const PortablePlan *plan, Job **ret, char **reterr) {
                         reterr, -EINVAL,
                         "This host is not locked by job %s, which has already ended here. See \"dhetcd show %s\" on %s",
                         id, id, plan->coordinator ?: "the job's host");
+
+        if (!plan->plan.hosts)
+                return fail(reterr, -EBADMSG,
+                            "the plan of job %s is damaged; try the command on another host of the job", id);
 
         text = format("taking it over from %s", lock.coordinator);
         record.text = text;
