@@ -6,7 +6,7 @@ import json
 import unittest
 
 from kinds import KindCase
-from support import FAILPOINTS, ROLLED_BACK, address
+from support import FAILPOINTS, address
 
 BUILD = {"keys": 100, "meson_options": ["-Dfailpoints=true"]}
 UNITS = "/run/systemd/system"
@@ -133,8 +133,8 @@ class EveryKind(StoppingCase):
 
         if name == "add":
             with self.running("site-watchdog", WATCHDOG, self.voters_after), self.no_write_is_lost():
-                done = self.dhetcd("rollback", job)
-                self.assertIn(done.returncode, (0, ROLLED_BACK), done.stdout + done.stderr)
+                done = self.dhetcd("rollback", "--yes", job)
+                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.is_as_before()
             self.assert_site_runs(hosts)
 
