@@ -172,6 +172,9 @@ member's shared settings of _config.yaml_, with the files that they name. *Deliv
 *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *Standby*, which a worker of dhetcd 1.1 sends, does nothing. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 
+*DeliverBackup* receives a backup for a restore, in parts of 2 MiB. Such a method has an array of bytes after its request, and
+another after its answer.
+
 Root may also call one of them by hand:
 
 *Unlock*(_s_ request)

@@ -14,6 +14,7 @@ dhetcdd_sources = files(
   'host/host-interface.c',
   'host/host-lock.c',
   'host/host-operation.c',
+  'host/host-part.c',
   'host/host-process.c',
   'host/host-prune.c',
   'manager/context.c',

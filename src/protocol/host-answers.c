@@ -53,4 +53,7 @@ DEFINE_RECORD(RenewAnswer, renew_answer,
 
 DEFINE_RECORD(ChangedAnswer, changed_answer,
         FIELD(changed));
+
+DEFINE_RECORD(PartAnswer, part_answer,
+        FIELD(total, .required = true));
 /* clang-format on */

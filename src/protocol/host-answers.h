@@ -95,3 +95,10 @@ typedef struct ChangedAnswer {
         bool changed;
 } ChangedAnswer;
 DECLARE_RECORD(ChangedAnswer, changed_answer);
+
+/* Comes with each part of a file that is fetched. */
+typedef struct PartAnswer {
+        Pool *pool;
+        uint64_t total; /* the size of the file */
+} PartAnswer;
+DECLARE_RECORD(PartAnswer, part_answer);

@@ -27,6 +27,12 @@ typedef enum MethodFlags {
         X(Standby, standby, METHOD_LOCKED)                                                                             \
         X(Deliver, deliver, METHOD_LOCKED | METHOD_LARGE)
 
+/* What dhetcdd does itself with a part of a file: NAME(s request, ay bytes) → (s answer, ay bytes). */
+/* clang-format off */
+#define HOST_FILE_METHODS(X)                                                                                           \
+        X(DeliverBackup, deliver_backup, METHOD_LOCKED)
+/* clang-format on */
+
 /* What is asked of the host, or done to it, by a process of its own: src/host. */
 #define METHOD_DOES (METHOD_LOCKED | METHOD_CHANGES)
 #define HOST_PROCESS_METHODS(X)                                                                                        \
@@ -59,5 +65,5 @@ typedef enum MethodFlags {
 /* The name of a method, for a call. One that is not declared above does not compile. */
 #define HOST_METHOD(name) ((void) HOST_METHOD_##name, #name)
 #define DECLARE(name, function, flags) HOST_METHOD_##name,
-enum { HOST_RECORD_METHODS(DECLARE) HOST_PROCESS_METHODS(DECLARE) };
+enum { HOST_RECORD_METHODS(DECLARE) HOST_FILE_METHODS(DECLARE) HOST_PROCESS_METHODS(DECLARE) };
 #undef DECLARE

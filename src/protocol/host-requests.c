@@ -14,6 +14,8 @@ DEFINE_RECORD(HostCall, host_call,
         FIELD(step),
         FIELD(by),
         FIELD(timeout, .empty = EMPTY_OMIT),
+        FIELD(part.offset, .empty = EMPTY_OMIT),
+        FIELD(part.total, .empty = EMPTY_OMIT),
         FIELD_RECORD(admin, admin_user_answer),
         FIELD(host),
         FIELD(again, .empty = EMPTY_OMIT));

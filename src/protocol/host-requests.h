@@ -17,10 +17,16 @@
 #include "schedule.h"
 #include "survey.h"
 
+#define FILE_PART_SIZE ((size_t) 2 << 20) /* of each part of a file but the last */
+
 typedef struct HostCall {
         const char *job, *step;
         const char *by;   /* the address of the job's host */
         uint64_t timeout; /* microseconds for the call's scripts and units; 0: the default */
+        struct {
+                uint64_t offset;
+                uint64_t total; /* the size of a file that is sent */
+        } part;                 /* for HOST_FILE_METHODS */
 
         /* The called host adds these for its own processes, and ignores those of a caller. */
         const AdminUserAnswer *admin; /* its last answer to AdminUser */
@@ -59,7 +65,7 @@ typedef struct TakeLockRequest {
         const char *coordinator;
 } TakeLockRequest;
 
-/* Either a package or a part of a backup, as Base64. */
+/* A package or, from dhetcd 1.1, a part of a backup, as Base64. */
 typedef struct DeliverRequest {
         Pool *pool;
         const char *package, *digest;

@@ -115,6 +115,7 @@ void host_client_connect(HostClient *h) {
 typedef struct Call {
         const char *method, *request;
         uint64_t timeout;
+        const HostBytes *bytes;
 } Call;
 
 static int make_message(HostClient *h, const Call *call, sd_bus_message **ret) {
@@ -123,15 +124,27 @@ static int make_message(HostClient *h, const Call *call, sd_bus_message **ret) {
 
         r = sd_bus_message_new_method_call(h->connection->bus, &m, DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST,
                                            call->method);
+        if (r < 0)
+                return r;
+
 #if HAVE_SD_BUS_MESSAGE_SENSITIVE
-        if (r >= 0)
-                r = sd_bus_message_sensitive(m);
+        r = sd_bus_message_sensitive(m);
+        if (r < 0)
+                return r;
+
 #endif
-        if (r >= 0)
-                r = sd_bus_message_append(m, "s", call->request);
-        if (r >= 0)
-                *ret = TAKE_PTR(m);
-        return r;
+        r = sd_bus_message_append(m, "s", call->request);
+        if (r < 0)
+                return r;
+
+        if (call->bytes) {
+                r = sd_bus_message_append_array(m, 'y', call->bytes->buffer, call->bytes->n_sent);
+                if (r < 0)
+                        return r;
+        }
+
+        *ret = TAKE_PTR(m);
+        return 0;
 }
 
 /* ---- failures ---- */
@@ -410,8 +423,18 @@ static int read_host_answer(sd_bus_message *m, json_t **ret) {
         return json_is_object(*ret) ? 0 : -EBADMSG;
 }
 
-int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
-                     char **reterr) {
+static int read_answer_bytes(sd_bus_message *m, HostBytes *bytes) {
+        const void *data;
+
+        if (sd_bus_message_read_array(m, 'y', &data, &bytes->n_received) <= 0 || bytes->n_received > FILE_PART_SIZE)
+                return -EBADMSG;
+
+        memcpy(bytes->buffer, data, bytes->n_received);
+        return 0;
+}
+
+int host_client_call_bytes(HostClient *h, const char *method, json_t *request, HostBytes *bytes, uint64_t timeout,
+                           json_t **ret, char **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
         _cleanup_json_ _unused_ json_t *owned = request;
         _cleanup_json_ json_t *answer = NULL;
@@ -423,13 +446,18 @@ int host_client_call(HostClient *h, const char *method, json_t *request, uint64_
         text = json_to_text(request, JSON_COMPACT);
         if (!text)
                 return -ENOMEM;
-        r = call_text(h, &(Call){ method, text, timeout }, &message, reterr);
+        r = call_text(h, &(Call){ method, text, timeout, bytes }, &message, reterr);
         explicit_bzero(text, strlen(text)); /* a package has keys in it */
         if (r < 0)
                 return r;
-        if (read_host_answer(message, &answer) < 0)
+        if (read_host_answer(message, &answer) < 0 || (bytes && read_answer_bytes(message, bytes) < 0))
                 return host_client_bad_answer(h, method, reterr);
         if (ret)
                 *ret = TAKE_PTR(answer);
         return 0;
+}
+
+int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
+                     char **reterr) {
+        return host_client_call_bytes(h, method, request, NULL, timeout, ret, reterr);
 }

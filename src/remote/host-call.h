@@ -11,5 +11,14 @@
 int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
                      char **reterr) _must_check_;
 
+typedef struct HostBytes {
+        void *buffer; /* of FILE_PART_SIZE bytes: first what is sent, then what was received */
+        size_t n_sent, n_received;
+} HostBytes;
+
+/* The same for one of HOST_FILE_METHODS. */
+int host_client_call_bytes(HostClient *h, const char *method, json_t *request, HostBytes *bytes, uint64_t timeout,
+                           json_t **ret, char **reterr) _must_check_;
+
 /* Returns the error for a malformed answer. */
 int host_client_bad_answer(const HostClient *h, const char *method, char **reterr);

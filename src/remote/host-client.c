@@ -198,15 +198,6 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
         return deliver(h, job, &(DeliverRequest){ .package = text, .digest = digest }, timeout, reterr);
 }
 
-int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const void *data, size_t size,
-                        uint64_t timeout, char **reterr) {
-        _cleanup_free_ char *text = base64_encode(data, size);
-
-        if (!text)
-                return -ENOMEM;
-        return deliver(h, job, &(DeliverRequest){ .backup = text, .offset = (int64_t) offset }, timeout, reterr);
-}
-
 int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, char **reterr) {
         return ask(h, HOST_METHOD(CheckRestore), json_object(), timeout, check_restore_answer_type(), ret, reterr);
 }

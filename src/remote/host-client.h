@@ -123,10 +123,6 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
                  char **reterr) _must_check_;
 
-/* Deliver(job, backup (Base64), offset): a part of host/JOB/package/etcd.snapshot. Restore verifies the whole. */
-int host_deliver_backup(HostClient *h, const char *job, uint64_t offset, const void *data, size_t size,
-                        uint64_t timeout, char **reterr) _must_check_;
-
 /* CheckRestore(): which program would restore a backup on this host. */
 int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, char **reterr) _must_check_;
 

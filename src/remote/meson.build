@@ -4,6 +4,7 @@ remote_sources = files(
   'host-call.c',
   'host-client.c',
   'host-connection.c',
+  'host-transfer.c',
   'known-hosts.c',
   'ssh-command.c',
 )

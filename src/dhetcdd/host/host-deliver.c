@@ -9,39 +9,39 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "basic/names.h"
 #include "deephaven/package.h"
 
-/* Nothing is synced: the whole is verified before it is used, and is of no use after a crash. The first part replaces
- * the file, which may be a link to a job's backup. */
-static int deliver_backup(HostOperation *op, const char *folder) {
-        int64_t offset = op->request.deliver.offset;
-        _cleanup_free_ char *path = format("%s/" BACKUP_SNAPSHOT, folder);
-        _cleanup_close_ int fd = -EBADF;
-        _cleanup_free_ void *data = NULL;
-        struct stat st;
-        size_t size;
+/* Nothing is synced: the whole is verified before it is used, and is of no use after a crash. */
+int host_do_deliver_backup(HostOperation *op) {
+        _cleanup_free_ char *folder = format("%s/%s/" PACKAGE_FOLDER, DHETCD_HOST_DIR, op->job),
+                            *path = format("%s/" BACKUP_SNAPSHOT, folder ?: "");
         int r;
 
-        if (!path)
+        if (!folder || !path)
                 return -ENOMEM;
+
+        if (op->request.call.part.offset == 0) {
+                r = mkdir_durable(folder, 0700);
+                if (r < 0)
+                        return fail(&op->why, r, "%s cannot be created: %s", folder, strerror(-r));
+        }
+
+        return host_part_write(op, path);
+}
+
+/* A worker of dhetcd 1.1 sends Base64, and does not announce the size. */
+static int deliver_encoded_backup(HostOperation *op) {
+        _cleanup_free_ void *data = NULL;
+        size_t size;
+
         if (base64_decode(op->request.deliver.backup, &data, &size) < 0)
                 return host_operation_refuse(op, "a part of a backup must be valid Base64");
 
-        r = mkdir_durable(folder, 0700);
-        if (r < 0)
-                return fail(&op->why, r, "%s cannot be created: %s", folder, strerror(-r));
-        if (offset == 0)
-                (void) unlink(path);
-        fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
-        if (fd < 0 || fstat(fd, &st) < 0)
-                return fail(&op->why, -errno, "%s cannot be written: %s", path, strerror(errno));
-        if (offset > st.st_size || st.st_nlink != 1)
-                return host_operation_refuse(op, "the parts of a backup must be sent in order, starting at offset 0");
-
-        r = lseek(fd, (off_t) offset, SEEK_SET) < 0 ? -errno : write_all(fd, data, size);
-        if (r < 0)
-                return fail(&op->why, r, "%s cannot be written: %s", path, strerror(-r));
-        return 0;
+        op->received = (struct iovec){ data, size };
+        op->request.call.part.offset = (uint64_t) op->request.deliver.offset;
+        op->request.call.part.total = op->request.call.part.offset + size;
+        return host_do_deliver_backup(op);
 }
 
 int host_do_deliver(HostOperation *op) {
@@ -57,7 +57,7 @@ int host_do_deliver(HostOperation *op) {
         if (!path)
                 return -ENOMEM;
         if (op->request.deliver.backup)
-                return deliver_backup(op, folder);
+                return deliver_encoded_backup(op);
 
         r = text ? base64_decode(text, &data, &size) : -EINVAL;
         if (r < 0 || size == 0 || size > PACKAGE_SIZE_MAX)

@@ -13,8 +13,10 @@ int host_do_standby(HostOperation *op) {
 }
 
 #define BY_US(name, function, flags) { #name, host_do_##function, flags },
+#define WITH_BYTES(name, function, flags) { #name, host_do_##function, flags, true },
 #define BY_PROCESS(name, function, flags) { #name, NULL, flags },
-static const HostMethod methods[] = { HOST_RECORD_METHODS(BY_US) HOST_PROCESS_METHODS(BY_PROCESS) };
+static const HostMethod methods[] = { HOST_RECORD_METHODS(BY_US) HOST_FILE_METHODS(WITH_BYTES)
+                                              HOST_PROCESS_METHODS(BY_PROCESS) };
 
 static const HostMethod *find_bus_method(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(methods); i++)
@@ -187,7 +189,9 @@ HostService *host_free(HostService *h) {
 }
 
 #define MEMBER(name, function, flags) METHOD(#name, "s", ARG(request), "s", ARG(answer), on_method),
+#define FILE_MEMBER(name, function, flags)                                                                             \
+        METHOD(#name, "say", ARG(request) ARG(sent), "say", ARG(answer) ARG(fetched), on_method),
 const sd_bus_vtable host_vtable[] = {
         SD_BUS_VTABLE_START(0),
-        HOST_RECORD_METHODS(MEMBER) HOST_PROCESS_METHODS(MEMBER) SD_BUS_VTABLE_END,
+        HOST_RECORD_METHODS(MEMBER) HOST_FILE_METHODS(FILE_MEMBER) HOST_PROCESS_METHODS(MEMBER) SD_BUS_VTABLE_END,
 };

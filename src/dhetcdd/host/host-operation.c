@@ -54,6 +54,12 @@ static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr
 #endif
         if (r < 0)
                 return r;
+        if (op->method->carries_bytes) {
+                r = sd_bus_message_read_array(m, 'y', (const void **) &op->received.iov_base, &op->received.iov_len);
+                if (r < 0)
+                        return r;
+        }
+
         op->json = strlen(text) <= size_max ? parse_request_json(text) : NULL;
         if (!json_is_object(op->json))
                 return fail(reterr, -EINVAL, "%s takes a JSON object", op->method->name);
@@ -108,6 +114,7 @@ HostOperation *host_operation_free(HostOperation *op) {
         host_request_done(&op->request);
         json_decref(op->json);
         json_decref(op->answer);
+        free(op->to_send.iov_base);
         free(op->why);
         free(op);
         return NULL;
@@ -143,15 +150,32 @@ void host_operation_unlink(HostOperation *op) {
 static int send_answer(const HostOperation *op, sd_bus_message *caller) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         _cleanup_free_ char *text = op->answer ? json_to_text(op->answer, JSON_COMPACT) : strdup("{}");
-        int r = text ? sd_bus_message_new_method_return(caller, &m) : -ENOMEM;
+        int r;
+
+        if (!text)
+                return -ENOMEM;
+
+        r = sd_bus_message_new_method_return(caller, &m);
+        if (r < 0)
+                return r;
 
 #if HAVE_SD_BUS_MESSAGE_SENSITIVE
-        if (r >= 0)
-                r = sd_bus_message_sensitive(m);
+        r = sd_bus_message_sensitive(m);
+        if (r < 0)
+                return r;
+
 #endif
-        if (r >= 0)
-                r = sd_bus_message_append(m, "s", text);
-        return r < 0 ? r : sd_bus_send(NULL, m, NULL);
+        r = sd_bus_message_append(m, "s", text);
+        if (r < 0)
+                return r;
+
+        if (op->method->carries_bytes) {
+                r = sd_bus_message_append_array(m, 'y', op->to_send.iov_base, op->to_send.iov_len);
+                if (r < 0)
+                        return r;
+        }
+
+        return sd_bus_send(NULL, m, NULL);
 }
 
 static void answer_all(HostOperation *op, int r) {

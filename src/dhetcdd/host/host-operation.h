@@ -8,6 +8,8 @@
  * Life: polkit → host_operation_new() reads the request → host_operation_start(): lock, then the method's function, or
  * its process → host_operation_end(). */
 
+#include <sys/uio.h>
+
 #include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/event.h"
@@ -33,6 +35,7 @@ typedef struct HostMethod {
         const char *name;
         int (*run)(HostOperation *op) _must_check_; /* may set op->answer; NULL: a process */
         unsigned flags;                             /* protocol/host-methods.h */
+        bool carries_bytes;                         /* it is one of HOST_FILE_METHODS */
 } HostMethod;
 
 struct HostService {
@@ -62,6 +65,9 @@ struct HostOperation {
         const char *job, *step;       /* the same, or NULL */
         const char *by;               /* the host that works on the job; NULL where it was not said */
         char digest[DIGEST_HEX_SIZE]; /* of the request */
+        struct iovec received;        /* a part of a file; borrowed from the caller's message */
+        struct iovec to_send;         /* the same for the answer; owned */
+
         HostProcess process;
 
         json_t *answer; /* an object; NULL: an empty one */
@@ -99,7 +105,14 @@ char *host_job_dir(const char *job); /* host/JOB */
 /* Each of HOST_RECORD_METHODS: host-lock.c, host-deliver.c, host-interface.c. */
 #define DECLARE(name, function, flags) int host_do_##function(HostOperation *op) _must_check_;
 HOST_RECORD_METHODS(DECLARE)
+HOST_FILE_METHODS(DECLARE)
 #undef DECLARE
+
+/* host-part.c: writes the received part into a file that only root can read, and does not sync it. The first part
+ * replaces the file. Returns 1 after the last part. */
+int host_part_write(HostOperation *op, const char *path) _must_check_;
+/* Answers with the requested part of a file. */
+int host_part_read(HostOperation *op, const char *path) _must_check_;
 
 /* host-lock.c: whether its job has locked this host. -EBUSY where another one has, -ENOLCK where none has, -ESTALE
  * where another host works on the job now, or has ended it. */

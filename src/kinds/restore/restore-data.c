@@ -12,10 +12,11 @@
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/recover/left-out.h"
+#include "protocol/host-methods.h"
 #include "protocol/method-files.h"
+#include "remote/host-transfer.h"
 #include "restore.h"
 
-#define CHUNK ((size_t) 2 << 20)
 #define STAGE_TIMEOUT (3600 * USEC_PER_SEC)
 #define REVISION_MARGIN 10000000 /* for what clients write until the members are stopped */
 
@@ -149,39 +150,36 @@ static bool link_backup(const Work *w) {
                linkat(AT_FDCWD, restore_backup(w)->path, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
 }
 
+typedef struct Delivery {
+        Work *work;
+        Host *host;
+} Delivery;
+
+static void report_delivery(void *userdata, uint64_t done, uint64_t total, uint64_t rate) {
+        const Delivery *d = userdata;
+
+        work_progress_of(d->work, d->host, &(Progress){ .done = done, .total = total, .rate = rate, .what = "bytes" },
+                         "%s has %" PRIu64 " of %" PRIu64 " MiB, at %" PRIu64 " MiB/s", d->host->address, done >> 20,
+                         total >> 20, rate >> 20);
+}
+
 static int deliver_backup(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *chunk = malloc(CHUNK);
-        uint64_t begun = now_boot(), reported = begun;
         const Backup *b = restore_backup(w);
 
-        if (!chunk)
-                return -ENOMEM;
         if (h->this_host && link_backup(w))
                 return 0;
 
-        for (uint64_t at = 0; at < b->bytes; at += CHUNK) {
-                size_t size = b->bytes - at < CHUNK ? (size_t) (b->bytes - at) : CHUNK;
-                int r;
-
-                r = backup_read(b, at, chunk, size, reterr);
-                if (r < 0)
-                        return r;
-                r = host_deliver_backup(h->client, w->job, at, chunk, size, w->config->step_timeout_usec, reterr);
-                if (r < 0)
-                        return r;
-
-                if (now_boot() - reported < 2 * USEC_PER_SEC)
-                        continue;
-                reported = now_boot();
-                work_progress_of(w, h,
-                                 &(Progress){ .done = at + size,
-                                              .total = b->bytes,
-                                              .rate = (at + size) * USEC_PER_SEC / (reported - begun),
-                                              .what = "bytes" },
-                                 "%s has %" PRIu64 " of %" PRIu64 " MiB", h->address, (at + size) >> 20,
-                                 b->bytes >> 20);
-        }
-        return 0;
+        const FileTransfer transfer = {
+                .method = HOST_METHOD(DeliverBackup),
+                .job = w->job,
+                .fd = b->fd,
+                .offset = b->offset,
+                .size = b->bytes,
+                .timeout = w->config->step_timeout_usec,
+                .progress = report_delivery,
+                .userdata = &(Delivery){ w, h },
+        };
+        return host_send_file(h->client, &transfer, reterr);
 }
 
 int restore_stage_host(Work *w, Host *h, const char *cluster, bool keep_used, char **reterr) {

@@ -92,7 +92,7 @@ class Rights(LabCase):
         return self.newest_job()["job"]
 
     def arguments(self, method, signature, job):
-        default = {"ss": [JOB, "start"], "s": [JOB],
+        default = {"ss": [JOB, "start"], "s": [JOB], "say": [JOB, "0"],
                    "ssb": [JOB, "start", "0"], "t": ["0"], "a{sv}t": ["0", "0"]}
         return [a.replace("JOB", job) for a in ARGUMENTS.get(method) or default[signature]]
 
