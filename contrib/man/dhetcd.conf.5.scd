@@ -106,6 +106,12 @@ login shell before the connection is established is ignored.
 	hold keys and passwords. Those of expired jobs are removed at the next backup; what another installation has left there stays. Empty, the
 	default: in the job's folder in _/var/lib/dhetcd_.
 
+*Copies=*
+	How many other members' hosts get a copy of a nightly backup, as far as there are so many; 0 to 16. Default: 2.
+
+*KeepWeeks=*
+	For how many weeks this host keeps the week's last nightly backup; 0 to 1000. Default: 4.
+
 # [RECOVER]
 
 *BudgetSec=*

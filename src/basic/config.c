@@ -60,6 +60,8 @@ static const Key keys[] = {
         { "job", "KeepDays", KEY_UNSIGNED, offsetof(Config, keep_days), "90", 1, 36500 },
         { "job", "KeepBackups", KEY_UNSIGNED, offsetof(Config, keep_backups), "7", 1, 10000 },
         { "backup", "Directory", KEY_PATH, offsetof(Config, backup_directory), NULL },
+        { "backup", "Copies", KEY_UNSIGNED, offsetof(Config, backup_copies), "2", 0, 16 },
+        { "backup", "KeepWeeks", KEY_UNSIGNED, offsetof(Config, backup_keep_weeks), "4", 0, 1000 },
         { "recover", "BudgetSec", KEY_SECONDS, offsetof(Config, recover_budget_usec), "300", 1, 86400 },
         { "recover", "RetryBudgetSec", KEY_SECONDS, offsetof(Config, retry_budget_usec), "30", 1, 86400 },
         { "scripts", "CopyPaths", KEY_PATHS, offsetof(Config, script_copy_paths), NULL },
@@ -355,6 +357,25 @@ int config_load(const char *dir, Config **ret, char ***ret_warnings, char **rete
 
         if (ret_warnings)
                 *ret_warnings = TAKE_PTR(warnings);
+        *ret = TAKE_PTR(c);
+        return 0;
+}
+
+int config_load_lenient(const char *dir, Config **ret) {
+        _cleanup_(config_freep) Config *c = calloc(1, sizeof(Config));
+        Reader reader = { .config = c };
+
+        if (!c || set_defaults(c) < 0)
+                return -ENOMEM;
+        c->sources = calloc(ELEMENTSOF(keys), sizeof(char *));
+        if (!c->sources)
+                return -ENOMEM;
+
+        (void) read_config_files(&reader, dir ?: CONFIG_DIR, NULL);
+        strv_free(reader.errors);
+        strv_free(reader.warnings);
+        if (fill_defaults(c) < 0)
+                return -ENOMEM;
         *ret = TAKE_PTR(c);
         return 0;
 }

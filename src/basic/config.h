@@ -47,6 +47,8 @@ typedef struct Config {
         unsigned keep_days;
         unsigned keep_backups;
         char *backup_directory; /* NULL: backups are in the jobs' own folders */
+        unsigned backup_copies;
+        unsigned backup_keep_weeks;
 
         char *textfile_directory; /* of node_exporter; "": none */
 
@@ -57,6 +59,8 @@ typedef struct Config {
  * means nothing is -EINVAL, with file and line of each in *reterr; unknown sections and keys are only noted in
  * *ret_warnings (a string vector; NULL where there are none; may itself be NULL). */
 int config_load(const char *dir, Config **ret, char ***ret_warnings, char **reterr) _must_check_;
+/* The same, but passes over invalid lines. It is for reporting a failure, whose cause may be such a line. */
+int config_load_lenient(const char *dir, Config **ret) _must_check_;
 Config *config_free(Config *c);
 DEFINE_CLEANUP(Config *, config_free)
 

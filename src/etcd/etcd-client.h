@@ -136,6 +136,9 @@ typedef int (*EtcdProgress)(uint64_t done, uint64_t remaining, void *userdata);
 int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, EtcdProgress progress,
                   void *userdata, EtcdSnapshot *ret, char **reterr) _must_check_;
 
+/* Counts the keys that this member has. */
+int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, char **reterr) _must_check_;
+
 /* Finds an existing key to check later. Returns its name in hexadecimal and the revision at which it was seen; its
  * value is not read. *ret_key is NULL if the database has no keys. */
 int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret_key, int64_t *ret_revision,

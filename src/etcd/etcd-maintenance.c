@@ -311,6 +311,23 @@ static int from_hex(const char *hex, ProtobufCBinaryData *ret) {
         return 0;
 }
 
+int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, char **reterr) {
+        Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
+        _cleanup_message_ Pb__RangeResponse *answer = NULL;
+        int r;
+
+        request.key = request.range_end = (ProtobufCBinaryData){ .len = 1, .data = (uint8_t *) "" }; /* all keys */
+        request.count_only = request.serializable = true;
+        r = range(c, endpoint, &request, deadline_after(timeout), &answer, reterr);
+        if (r < 0)
+                return r;
+
+        if (answer->count < 0)
+                return etcd_malformed(endpoint, ETCD_KV "Range", "a negative count", reterr);
+        *ret = answer->count;
+        return 0;
+}
+
 int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret_key, int64_t *ret_revision,
                   char **reterr) {
         Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
