@@ -106,6 +106,11 @@ A name is resolved once, on the host of *dhetcdd*, and shown with its address; j
 name that resolves to several addresses, or matches two members, is refused. So is an IPv4 address with leading zeros.
 Resolving a name needs the polkit action *org.dhetcd1.inspect*.
 
+# NAMING JOBS
+
+A _JOB_ is a job's ID, or its first four or more digits. An abbreviation that fits several jobs of *list* is refused. Where a
+backup may be a file, an existing file takes precedence over an abbreviation.
+
 # VERBS
 
 *list*
@@ -300,6 +305,9 @@ Resolving a name needs the polkit action *org.dhetcd1.inspect*.
 *grow* *--installer-dir=*_DIR_ _NODE_...
 	The vendor's page from its first step to its last, as one job: _cluster.cnf_, installer, addition, installer. See *dhetcd-install*(1).
 
+*help* [_VERB_]
+	Describe all verbs, the options that they have in common, and the exit codes. With _VERB_, show its options and two examples.
+
 *complete --* _WORD_...
 	For shell completion: print the possible completions of the last word. Starts no job, and takes at most two seconds.
 
@@ -439,7 +447,7 @@ A verb refuses an option that it does not take, with exit code 2.
 	Do not ask for passwords; fail if one is needed.
 
 *-h*, *--help*; *--version*
-	Show a short help, or the version.
+	Show the verbs by task or, with a verb, its options and two examples; show the version.
 
 *--unit* and *--scheduled* are for *dhetcd-add@.service*(8), *dhetcd-scheduled@.service*, *dhetcd-backup.service* and
 *dhetcd-recover.service*: the present step is sent to *systemctl status*, and only the outcome is printed.

@@ -98,6 +98,8 @@ int client_check_host(void);      /* what -H names; an exit code */
 int client_begin(const char *method, sd_bus **ret_bus, sd_bus_message **ret_call);
 int client_new_call(sd_bus *bus, const char *method, sd_bus_message **ret);
 int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret);
+/* The same, but it prints no failure, and returns an errno. */
+int client_call_raw(sd_bus *bus, sd_bus_message *call, sd_bus_error *error, sd_bus_message **ret);
 /* Calls a method as client_ask() does, and reads the answer into a record that has a pool. *ret_json (may be NULL)
  * belongs to the record. --json prints it, so that the members of a newer dhetcdd are not lost. */
 int client_ask_record(sd_bus *bus, const char *method, const char *argument, const RecordType *type, void *ret,

@@ -5,7 +5,9 @@
 #include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "cli.h"
+#include "command-line.h"
 #include "protocol/probe.h"
+#include "waiting.h"
 
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */
 
@@ -136,10 +138,25 @@ int client_begin(const char *method, sd_bus **ret_bus, sd_bus_message **ret_call
         return k == EXIT_DONE ? client_new_call(*ret_bus, method, ret_call) : k;
 }
 
+int client_call_raw(sd_bus *bus, sd_bus_message *call, sd_bus_error *error, sd_bus_message **ret) {
+        bool asks_hosts = has_word("Plan Probe Examine", sd_bus_message_get_member(call));
+        const char *name;
+        Waiting *waiting;
+        int r;
+
+        /* Until the connection is made, ssh may be asking a question on the terminal. */
+        (void) sd_bus_get_unique_name(bus, &name);
+
+        waiting = waiting_begin(asks_hosts ? "Waiting for the hosts and members to answer" : "Waiting for dhetcdd");
+        r = sd_bus_call(bus, call, CALL_TIMEOUT_USEC, error, ret);
+        waiting_end(waiting);
+        return r;
+}
+
 int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
 
-        int r = sd_bus_call(bus, call, CALL_TIMEOUT_USEC, &error, ret);
+        int r = client_call_raw(bus, call, &error, ret);
 
         if (r < 0 && args.host && sd_bus_is_open(bus) <= 0) {
                 fprintf(stderr, "dhetcd: The bus of %s is unreachable. Try: ssh %s systemd-stdio-bridge --version\n",

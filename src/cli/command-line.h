@@ -6,6 +6,8 @@
 
 #include <stdbool.h>
 
+#include "protocol/job-kind.h"
+
 /* The kind of job that "plan NODE" and "schedule NODE" are about. */
 #define DEFAULT_KIND "add"
 
@@ -44,7 +46,12 @@ typedef struct Verb {
         int (*run)(int argc, char **argv);
         const char *synopsis, *help; /* NULL: neither shown by --help nor completed */
         Offer *offer;                /* what an argument can be; NULL: cannot be known */
+        bool takes_jobs;             /* its arguments may be abbreviated IDs of jobs */
+        VerbExample examples[2];
 } Verb;
+
+/* Returns NULL if there is no verb of that name. The last of `verbs` has no name. */
+const Verb *verb_find(const Verb *verbs, const char *name);
 
 /* Which kinds of job add their verbs to those of an option. */
 typedef enum OptionKinds {
@@ -78,5 +85,5 @@ int options_collect(const Verb *verbs); /* the last verb has no name */
 bool has_word(const char *words, const char *word);
 
 /* The next option on the command line, by getopt_long(3): 1, with its value in `optarg`; 0 after the last one;
- * -EINVAL for what is none. */
+ * -EINVAL for an unknown or misused one. */
 int option_next(int argc, char **argv, const Option **ret);

@@ -10,14 +10,16 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
+#include "help.h"
+#include "job-names.h"
 #include "kinds/kinds.h"
 #include "node-names.h"
 #include "pager.h"
 #include "protocol/job-kind.h"
+#include "suggestion.h"
 #include "v0.h"
 
 #define DEADLINE_SECONDS 2
-#define HELP_COLUMN 25 /* where the texts of --help begin */
 
 Args args = {
         .legend = true,
@@ -28,35 +30,96 @@ Args args = {
 };
 
 static int verb_complete(int argc, char **argv);
+static int verb_help(int argc, char **argv);
+static Offer offer_verbs;
 
+/* clang-format off */
 static const Verb own_verbs[] = {
-        { "list", 0, 0, verb_list, "list", "List the jobs (the default)" },
-        { "add", 1, -1, verb_add, "add NODE...", "Add hosts to the etcd cluster", offer_nodes },
-        { "cluster", 0, 0, verb_cluster, "cluster", "Show the members of the cluster and their status" },
-        { "plan", 1, -1, verb_plan, "plan NODE...", "Show what \"add\" would do; for another job: plan VERB ...",
-          offer_for_plan },
-        { "check", 1, -1, verb_plan, "check NODE...", "The same as plan", offer_for_plan },
-        { "doctor", 0, 0, verb_doctor, "doctor", "Find problems, and show the commands that fix them" },
-        { "schedule", 0, -1, verb_schedule, "schedule NODE...",
-          "Add nodes at a date (--on); without NODE, list the schedules", offer_nodes },
-        { "unschedule", 1, 1, verb_unschedule, "unschedule NODE", "Remove a schedule", offer_scheduled },
-        { "show", 1, 1, verb_show, "show JOB", "Show one job and its steps", offer_jobs },
-        { "report", 1, 1, verb_report, "report JOB", "Write a report of a job as one HTML page", offer_jobs },
+        { "list", 0, 0, verb_list, "list",
+          "List the jobs (the default)",
+          .examples = { { "List the jobs and schedules", "dhetcd list" },
+                        { "For a script", "dhetcd list --json=short" } } },
+        { "add", 1, -1, verb_add, "add NODE...",
+          "Add hosts to the etcd cluster", offer_nodes,
+          .examples = { { "Add two nodes, and watch", "dhetcd add 10.128.1.150 10.128.1.151" },
+                        { "Roll back unless both vote by five o'clock", "dhetcd add --until=05:00 dh2 dh3" } } },
+        { "cluster", 0, 0, verb_cluster, "cluster",
+          "Show the members of the cluster and their status",
+          .examples = { { "On a member's host", "dhetcd cluster" },
+                        { "From another machine", "dhetcd cluster -H root@dh1" } } },
+        { "plan", 1, -1, verb_plan, "plan [VERB] NODE...",
+          "Show what \"add\", or another verb, would do", offer_for_plan,
+          .examples = { { "Plan the addition of two nodes", "dhetcd plan 10.128.1.150 10.128.1.151" },
+                        { "Plan a removal", "dhetcd plan remove 10.128.1.151" } } },
+        { "check", 1, -1, verb_plan, "check [VERB] NODE...",
+          "The same as plan", offer_for_plan,
+          .examples = { { "Check two new hosts", "dhetcd check dh2 dh3" },
+                        { "Print only a refusal", "dhetcd check --quiet dh2 dh3" } } },
+        { "doctor", 0, 0, verb_doctor, "doctor",
+          "Find problems, and show the commands that fix them",
+          .examples = { { "Check the cluster and every host", "dhetcd doctor" },
+                        { "Fix what is safe to fix", "dhetcd doctor --fix" } } },
+        { "schedule", 0, -1, verb_schedule, "schedule [NODE...]",
+          "Add nodes at a date, or list the schedules", offer_nodes,
+          .examples = { { "Next Saturday night", "dhetcd schedule dh2 dh3 --on='Sat 02:00' --until=05:00" },
+                        { "Tonight, if a rehearsal succeeds now", "dhetcd schedule dh2 dh3 --on=02:00 --rehearse" } } },
+        { "unschedule", 1, 1, verb_unschedule, "unschedule NODE",
+          "Remove a schedule", offer_scheduled,
+          .examples = { { "List the schedules", "dhetcd schedule" },
+                        { "Remove one, for all of its nodes", "dhetcd unschedule 10.128.1.150" } } },
+        { "show", 1, 1, verb_show, "show JOB",
+          "Show one job and its steps", offer_jobs, .takes_jobs = true,
+          .examples = { { "By the first digits of its ID", "dhetcd show 60a0" },
+                        { "For a script", "dhetcd show --json=short 60a00d4f" } } },
+        { "report", 1, 1, verb_report, "report JOB",
+          "Write a report of a job as one HTML page", offer_jobs, .takes_jobs = true,
+          .examples = { { "For a browser", "dhetcd report 60a00d4f >report.html" },
+                        { "The same as data", "dhetcd report --json=pretty 60a00d4f" } } },
         { "backup", 0, 1, verb_backup, "backup [BACKUP]",
-          "Save etcd's data and configuration; --list, --export, --verify", offer_snapshots },
-        { "watch", 0, 1, verb_watch, "watch [JOB]", "Follow a job to its end", offer_jobs },
-        { "cancel", 1, 1, verb_cancel, "cancel JOB", "Cancel a job, and roll back its changes", offer_open_jobs },
-        { "rollback", 1, 1, verb_rollback, "rollback JOB", "Undo a finished addition, and remove its nodes again",
-          offer_finished_jobs },
-        { "recover", 0, 1, verb_recover, "recover JOB", "Complete or roll back a stuck job", offer_stuck_jobs },
-        { "config", 0, 0, verb_config, "config", "Show the settings, and the file that sets each" },
-        { "rescue", 0, 1, verb_rescue, "rescue [JOB]", "After the quorum is lost, continue with this member alone",
-          offer_stuck_jobs },
-        { "trust", 0, 1, verb_trust, "trust HOST", "Show a host's ssh key, and pin it", offer_nodes },
+          "Save etcd's data and configuration; --list, --export, --verify", offer_snapshots, .takes_jobs = true,
+          .examples = { { "Make a backup, and write it to a file too", "dhetcd backup --export=/srv/etcd.tar" },
+                        { "Test the newest backup", "dhetcd backup --verify" } } },
+        { "watch", 0, 1, verb_watch, "watch [JOB]",
+          "Follow a job to its end", offer_jobs, .takes_jobs = true,
+          .examples = { { "Follow the running job", "dhetcd watch" },
+                        { "Wait for a job, and return its exit code", "dhetcd watch --quiet 60a00d4f" } } },
+        { "cancel", 1, 1, verb_cancel, "cancel JOB",
+          "Cancel a job, and roll back its changes", offer_open_jobs, .takes_jobs = true,
+          .examples = { { "Cancel a job", "dhetcd cancel 60a00d4f" },
+                        { "Then follow its rollback", "dhetcd watch 60a00d4f" } } },
+        { "rollback", 1, 1, verb_rollback, "rollback JOB",
+          "Undo a finished addition, and remove its nodes again", offer_finished_jobs, .takes_jobs = true,
+          .examples = { { "Ask, and undo an addition", "dhetcd rollback 60a00d4f" },
+                        { "Although files were edited since; those keep their changes",
+                          "dhetcd rollback --force 60a00d4f" } } },
+        { "recover", 0, 1, verb_recover, "recover JOB",
+          "Complete or roll back a stuck job", offer_stuck_jobs, .takes_jobs = true,
+          .examples = { { "Once the cause is fixed", "dhetcd recover 60a00d4f" },
+                        { "Without a host that is permanently lost",
+                          "dhetcd recover --without=10.128.1.151 60a00d4f" } } },
+        { "config", 0, 0, verb_config, "config",
+          "Show the settings, and the file that sets each",
+          .examples = { { "Check the files after an edit", "dhetcd config" },
+                        { "For a script", "dhetcd config --json=short" } } },
+        { "rescue", 0, 1, verb_rescue, "rescue [JOB]",
+          "After the quorum is lost, continue with this member alone", offer_stuck_jobs, .takes_jobs = true,
+          .examples = { { "Show what it would do", "dhetcd rescue" },
+                        { "Do it", "dhetcd rescue --yes-i-lose-quorum" } } },
+        { "trust", 0, -1, verb_trust, "trust HOST...",
+          "Show the hosts' ssh keys, and pin them", offer_nodes,
+          .examples = { { "Show the keys of two hosts, and ask", "dhetcd trust 10.128.1.150 10.128.1.151" },
+                        { "Forget the key of a host that was reinstalled", "dhetcd trust --remove 10.128.1.151" } } },
         { "cnf", 1, -1, verb_cnf, "cnf VERB [HOST...]",
-          "Show, check or edit the installer's cluster.cnf: show, check, add, remove", offer_for_cnf },
+          "Show, check or edit the installer's cluster.cnf: show, check, add, remove", offer_for_cnf,
+          .examples = { { "Show the nodes of the installed file", "dhetcd cnf show" },
+                        { "Add two etcd nodes", "dhetcd cnf add --installer-dir=/opt/installer dh2 dh3" } } },
+        { "help", 0, 1, verb_help, "help [VERB]",
+          "Describe all verbs, or one with its options", offer_verbs,
+          .examples = { { "All verbs, common options and exit codes", "dhetcd help" },
+                        { "The same as \"dhetcd add --help\"", "dhetcd help add" } } },
         { "complete", 0, -1, verb_complete },
 };
+/* clang-format on */
 
 /* Those above, then one for each kind of job that has a synopsis. The last has no name. */
 static Verb verbs[ELEMENTSOF(own_verbs) + JOB_KINDS_COUNT + 1];
@@ -64,7 +127,10 @@ static Verb verbs[ELEMENTSOF(own_verbs) + JOB_KINDS_COUNT + 1];
 static Verb verb_of_kind(const JobKind *kind) {
         Verb v = { .name = kind->name, .run = verb_start, .synopsis = kind->synopsis, .help = kind->help };
 
+        memcpy(v.examples, kind->examples, sizeof(v.examples));
+
         if (kind->takes_backup) {
+                v.takes_jobs = true;
                 v.min = 1;
                 v.max = 2;
                 v.offer = offer_snapshots;
@@ -85,54 +151,6 @@ static void collect_verbs(void) {
                         *next++ = verb_of_kind(kind);
 }
 
-/* One line of --help, or two where the first part is too long. */
-static void print_entry(const char *what, const char *text) {
-        int n = (int) strlen(what);
-
-        printf("%s%s%*s%s\n", what, n < HELP_COLUMN ? "" : "\n", n < HELP_COLUMN ? HELP_COLUMN - n : HELP_COLUMN, "",
-               text);
-}
-
-static void print_option(const Option *o) {
-        _cleanup_free_ char *what = format("  %c%c --%s%s%s", o->letter ? '-' : ' ', o->letter ?: ' ', o->name,
-                                           o->value ? "=" : "", o->value ?: "");
-
-        print_entry(what ?: "", o->help);
-}
-
-/* "Options of add, plan, check:" */
-static void print_heading(const char *words) {
-        printf("Options of ");
-        for (const char *p = words ?: "all"; *p; p++)
-                printf("%s%c", *p == ' ' ? "," : "", *p);
-        printf(":\n");
-}
-
-static void help(void) {
-        printf("dhetcd [OPTION...] [VERB] [ARGUMENT...]\n\n"
-               "Adds nodes to the etcd cluster of a Deephaven installation. Either every new node becomes a\n"
-               "healthy voting member and every host has the new configuration, or everything is rolled\n"
-               "back. This also holds after a crash of any process or host.\n\n"
-               "Verbs:\n");
-        for (const Verb *v = verbs; v->name; v++)
-                if (v->help) {
-                        _cleanup_free_ char *what = format("  %s", v->synopsis);
-
-                        print_entry(what ?: "", v->help);
-                }
-        printf("\n");
-        for (const Option *o = options; o->name; o++)
-                if (o->help) {
-                        if (o == options || !streq(o->verbs, o[-1].verbs))
-                                print_heading(o->verbs);
-                        print_option(o);
-                }
-        printf("\n"
-               "Exit codes: 0 done, 1 failed or refused, 2 usage, 3 doctor found something, 10 rolled back,\n"
-               "11 stuck, 75 busy, 130 and 143 interrupted (the job continues).\n"
-               "See dhetcd(1).\n");
-}
-
 /* What is done with this host's own files, and not by its dhetcdd. */
 static bool is_local(const char *verb) {
         const JobKind *kind = job_kind_from_string(verb);
@@ -148,21 +166,22 @@ static int check_host_for_verb(const char *verb) {
         return EXIT_USAGE;
 }
 
-/* What other tools call a verb of ours; else ours that begins like it. NULL: nothing is near. */
+/* Returns the verb that other tools call so, or else the one with the nearest spelling, or NULL. */
 static const char *find_similar(const char *word) {
         static const char *const others[][2] = {
-                { "status", "list" }, { "jobs", "list" },    { "members", "cluster" }, { "start", "add" },
-                { "stop", "cancel" }, { "abort", "cancel" }, { "delete", "remove" },   { "undo", "rollback" },
-                { "logs", "watch" },  { "help", "--help" },
+                { "status", "list" }, { "jobs", "list" },         { "members", "cluster" }, { "start", "add" },
+                { "stop", "cancel" }, { "abort", "cancel" },      { "delete", "remove" },   { "undo", "rollback" },
+                { "logs", "watch" },  { "version", "--version" },
         };
+        Suggestion nearest = { .word = word };
 
         for (size_t i = 0; i < ELEMENTSOF(others); i++)
                 if (streq(others[i][0], word))
                         return others[i][1];
         for (const Verb *v = verbs; v->name; v++)
-                if (v->help && strlen(word) >= 3 && strncmp(v->name, word, 3) == 0)
-                        return v->name;
-        return NULL;
+                if (v->help)
+                        suggestion_consider(&nearest, v->name);
+        return nearest.best;
 }
 
 static int unknown_verb(const char *word) {
@@ -177,13 +196,26 @@ static int unknown_verb(const char *word) {
         return EXIT_USAGE;
 }
 
-/* Returns NULL if there is no verb of that name. */
-static const Verb *find_verb(const char *name) {
-        const Verb *v = verbs;
+static int show_help(const char *name) {
+        const Verb *v = verb_find(verbs, v0_verb(name));
 
-        while (v->name && !streq(v->name, name))
-                v++;
-        return v->name ? v : NULL;
+        if (name && !v)
+                return unknown_verb(name);
+
+        if (v && v->help)
+                help_verb(v);
+        else
+                help_overview(verbs);
+        return EXIT_DONE;
+}
+
+static int verb_help(int argc, char **argv) {
+        if (argv[1])
+                return show_help(argv[1]);
+
+        pager_open();
+        help_all(verbs);
+        return EXIT_DONE;
 }
 
 /* ---- completion ---- */
@@ -210,7 +242,7 @@ static const Option *find_option(int argc, char **argv, Typed *typed) {
         const Option *o, *found = NULL;
         int r;
 
-        opterr = optind = 0; /* say nothing; begin anew */
+        optind = 0; /* getopt begins anew */
         while ((r = option_next(argc, argv, &o)) != 0) {
                 if (r > 0 && optarg >= typed->word && optarg <= typed->word + strlen(typed->word)) {
                         typed->text = optarg;
@@ -228,7 +260,7 @@ static void print_completions(int argc, char **argv) {
 
         if (argv[argc - 1] == typed.word)
                 argv[argc - 1] = NULL;
-        verb = find_verb(argv[optind]);
+        verb = verb_find(verbs, argv[optind]);
         typed.arguments = argv + optind + (argv[optind] ? 1 : 0);
         if (option && option->values)
                 offer_words(&typed, option->values);
@@ -272,7 +304,7 @@ static int run_verb(int argc, char **argv) {
                 argc = 1;
                 argv = nothing;
         }
-        v = find_verb(v0_verb(argv[0]));
+        v = verb_find(verbs, v0_verb(argv[0]));
         if (!v)
                 return unknown_verb(argv[0]);
         if (argc - 1 < v->min || (v->max >= 0 && argc - 1 > v->max)) {
@@ -292,6 +324,10 @@ static int run_verb(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
 
+        k = expand_job_arguments(v, argv);
+        if (k != EXIT_DONE)
+                return k;
+
         return v->run(argc, argv);
 }
 
@@ -307,7 +343,7 @@ int main(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (args.help)
-                help();
+                k = show_help(argv[optind]);
         else if (args.version)
                 puts("dhetcd " DHETCD_VERSION);
         else

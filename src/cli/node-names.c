@@ -12,7 +12,6 @@
 
 #define BUSY_TRIES 60U /* dhetcdd runs only a few checks at a time, and systemd may start many of our units at once */
 #define BUSY_PAUSE_USEC 250000U
-#define RESOLVE_TIMEOUT (180 * USEC_PER_SEC)
 
 /* The arguments point to these strings until the program ends. */
 static char **addresses;
@@ -32,7 +31,7 @@ static int call_resolve(sd_bus *bus, const char *name, bool member, json_t **ret
                 if (r < 0)
                         return client_fail(r);
 
-                r = sd_bus_call(bus, call, RESOLVE_TIMEOUT, &error, &reply);
+                r = client_call_raw(bus, call, &error, &reply);
                 if (sd_bus_error_has_name(&error, DHETCD_ERROR_BUSY) && tries < BUSY_TRIES) {
                         (void) usleep(BUSY_PAUSE_USEC);
                         continue;

@@ -3,6 +3,7 @@
 /* The options of the command line: what they set, and which verbs take them. */
 
 #include <assert.h>
+#include <ctype.h>
 #include <getopt.h>
 
 #include "basic/pool.h"
@@ -10,6 +11,7 @@
 #include "cli.h"
 #include "command-line.h"
 #include "kinds/kinds.h"
+#include "suggestion.h"
 #include "v0.h"
 
 #define OPTIONS_MAX 128U
@@ -73,7 +75,7 @@ static const Option own_options[] = {
         { "no-ask-password", NULL, NULL, "Do not ask for passwords", .clear = &args.ask_password },
         { "quiet", NULL, NULL, "Print nothing while a job runs; check the exit code", .set = &args.quiet,
           .letter = 'q' },
-        { "help", NULL, NULL, "Show this help", .set = &args.help, .letter = 'h' },
+        { "help", NULL, NULL, "Show the verbs, or the options of one", .set = &args.help, .letter = 'h' },
         { "version", NULL, NULL, "Show the version", .set = &args.version },
         /* Of 0.1.0. */
         { "policy", "", "POLICY", .request = "policy", .values = "all keep", .kinds = KINDS_WITH_OPTION },
@@ -86,6 +88,13 @@ static Option collected[OPTIONS_MAX];
 static bool given[OPTIONS_MAX];
 static Pool *collected_texts; /* kept until the program ends */
 const Option *options = collected;
+
+const Verb *verb_find(const Verb *verbs, const char *name) {
+        for (const Verb *v = verbs; v->name; v++)
+                if (streq(v->name, name))
+                        return v;
+        return NULL;
+}
 
 static bool kind_takes(const JobKind *kind, const Option *o) {
         switch (o->kinds) {
@@ -228,13 +237,55 @@ int option_next(int argc, char **argv, const Option **ret) {
         for (i = 0; options[i].name; i++)
                 long_options[i] = (struct option){ options[i].name, options[i].value ? required_argument : no_argument,
                                                    NULL, key_of(i) };
-        c = getopt_long(argc, argv, "qhH:", long_options, NULL);
+        c = getopt_long(argc, argv, ":qhH:", long_options, NULL);
         if (c < 0)
                 return 0;
         for (i = 0; options[i].name && key_of(i) != c; i++)
                 ;
         *ret = options + i;
         return options[i].name ? 1 : -EINVAL;
+}
+
+static void report_unknown_option(const char *word) {
+        _cleanup_free_ char *name = strndup(word + 2, strcspn(word + 2, "="));
+        Suggestion nearest = { .word = name ?: "" };
+        size_t n = 0;
+
+        fprintf(stderr, "dhetcd: Unknown option '--%s'", SHORT(nearest.word));
+
+        /* getopt accepts the beginning of one option, so it has refused a word that begins several. */
+        for (const Option *o = options; o->name; o++) {
+                if (!o->help || !*nearest.word)
+                        continue;
+                if (strncmp(o->name, nearest.word, strlen(nearest.word)) == 0)
+                        fprintf(stderr, "%s '--%s'", n++ == 0 ? ". Did you mean" : " or", o->name);
+                suggestion_consider(&nearest, o->name);
+        }
+
+        if (n > 0)
+                fputs("?\n", stderr);
+        else if (nearest.best)
+                fprintf(stderr, ". Did you mean '--%s'?\n", nearest.best);
+        else
+                fputs("; see: dhetcd VERB --help\n", stderr);
+}
+
+/* Explains the word that getopt has just refused. */
+static void report_invalid_option(char **argv) {
+        const Option *o = options;
+
+        while (o->name && key_of((size_t) (o - options)) != optopt)
+                o++;
+
+        if (optopt == 0)
+                report_unknown_option(argv[optind - 1]);
+        else if (!o->name)
+                fprintf(stderr, "dhetcd: Unknown option '-%c'%s\n", isgraph((unsigned char) optopt) ? optopt : '?',
+                        optopt == 'y' ? ". Did you mean '--yes'?" : "; see: dhetcd VERB --help");
+        else if (o->value)
+                fprintf(stderr, "dhetcd: --%s needs a value: --%s=%s\n", o->name, o->name, o->value);
+        else
+                fprintf(stderr, "dhetcd: --%s takes no value\n", o->name);
 }
 
 int options_parse(int argc, char **argv) {
@@ -246,7 +297,11 @@ int options_parse(int argc, char **argv) {
                         return EXIT_USAGE; /* said by use() */
                 given[o - options] = true;
         }
-        return r < 0 ? EXIT_USAGE : EXIT_DONE; /* said by getopt */
+        if (r < 0) {
+                report_invalid_option(argv);
+                return EXIT_USAGE;
+        }
+        return EXIT_DONE;
 }
 
 int options_check(const char *verb) {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# The kinds of job, in the order of "dhetcd --help". The folder NAME defines kind_NAME in traits.c, and plan_NAME.
+# The kinds of job. The folder NAME defines kind_NAME in traits.c, and plan_NAME.
 kind_names = [
   'add',
   'rescue',

@@ -25,6 +25,11 @@ typedef struct JobOption {
 
 #define JOB_OPTIONS(...) ((const JobOption[]){ __VA_ARGS__, {} })
 
+/* An example in the --help of a verb. */
+typedef struct VerbExample {
+        const char *text, *command;
+} VerbExample;
+
 typedef struct JobKind {
         const char *name;         /* "add": in job.json, and the verb of dhetcd(1) */
         const char *action;       /* polkit's, for who asks for it */
@@ -56,6 +61,7 @@ typedef struct JobKind {
         char *(*stuck_job_text)(const char *job);
 
         const char *synopsis, *help; /* of a verb that only starts it; NULL if its verb does more, in cli/dhetcd.c */
+        VerbExample examples[2];     /* with a synopsis */
 } JobKind;
 
 /* Returns whether the nodes are members once such a job has succeeded. */

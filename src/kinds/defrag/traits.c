@@ -19,4 +19,6 @@ const JobKind kind_defrag = {
         .confirm = "Members are stopped and defragmented as this plan shows.",
         .synopsis = "defrag",
         .help = "Shrink the members' databases, one member at a time",
+        .examples = { { "Show what each member would gain", "dhetcd plan defrag" },
+                      { "Discard the history too, without a question", "dhetcd defrag --compact --yes" } },
 };

@@ -18,4 +18,7 @@ const JobKind kind_grow = {
         .already = "installed; already in the etcd cluster, so no member was added",
         .synopsis = "grow NODE...",
         .help = "Edit cluster.cnf, run the installer, add the nodes, run the installer again",
+        .examples = { { "Install and add two hosts", "dhetcd grow --installer-dir=/opt/installer dh2 dh3" },
+                      { "The same, with a time limit",
+                        "dhetcd grow --installer-dir=/opt/installer --until=05:00 dh2 dh3" } },
 };

@@ -21,4 +21,7 @@ const JobKind kind_install = {
         .job_did = "the installer has run",
         .synopsis = "install",
         .help = "Run the installer in --installer-dir=",
+        .examples = { { "Before an addition",
+                        "dhetcd install --installer-dir=/opt/installer --expect=etcd-setup-check" },
+                      { "After it", "dhetcd install --installer-dir=/opt/installer" } },
 };

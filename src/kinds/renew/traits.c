@@ -20,4 +20,6 @@ const JobKind kind_renew = {
         .confirm = "The certificates are replaced as this plan shows.",
         .synopsis = "renew",
         .help = "Give all members new certificates from the generator",
+        .examples = { { "Show the restarts that it needs", "dhetcd plan renew" },
+                      { "Show the plan, ask, and renew", "dhetcd renew" } },
 };

@@ -30,4 +30,6 @@ const JobKind kind_restore = {
                    "and Deephaven's processes must be restarted.",
         .synopsis = "restore BACKUP [JOB]",
         .help = "Restore the whole cluster from a job's backup or a file",
+        .examples = { { "Restore the backup that a job made", "dhetcd restore 60a00d4f" },
+                      { "Restore an exported backup", "dhetcd restore /srv/etcd.tar" } },
 };

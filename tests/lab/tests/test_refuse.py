@@ -46,7 +46,7 @@ class Refuse(LabCase):
     # -- every verb, every method -----------------------------------------------------------
     def test_a_every_verb(self):
         self.assertEqual(set(MISUSED), set(VERBS))
-        said = self.dhetcd("--help").stdout
+        said = self.dhetcd("help").stdout
         self.assertEqual([v for v in VERBS if f"\n  {v}" not in said], [])
         for verb in VERBS:
             for text in (*MISUSED[verb], "--no-such-option"):

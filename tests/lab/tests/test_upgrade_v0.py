@@ -84,7 +84,7 @@ class UpgradeFromV0(UpgradeCase):
         shutil.rmtree(folder)
 
     def check_names(self):
-        self.assertNotRegex(self.ok("--help") + self.ok("complete", "--", ""), "settle|policy")
+        self.assertNotRegex(self.ok("help") + self.ok("add", "--help") + self.ok("complete", "--", ""), "settle|policy")
         self.assertNotIn("unknown setting", self.ok("config"))
         self.assertIn({"section": "recover", "key": "BudgetSec", "value": "77", "source": f"{CONF}:2"},
                       self.ask("config"))

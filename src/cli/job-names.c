@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job-names.h"
+
+#include "basic/fs.h"
+#include "basic/string-util.h"
+#include "cli.h"
+#include "kinds/kinds.h"
+
+#define ABBREVIATION_MIN 4U
+
+/* The arguments point into this pool until the program ends. */
+static Pool *whole_ids;
+
+static bool is_abbreviation(const char *word) {
+        size_t n = strspn(word, "0123456789abcdef");
+
+        return !word[n] && n >= ABBREVIATION_MIN && n < JOB_ID_DIGITS;
+}
+
+static int add_match(char ***matches, const char *word, const char *id) {
+        if (!job_id_is_valid(id) || strncmp(id, word, strlen(word)) != 0 || strv_contains(*matches, id))
+                return 0;
+        return strv_append(matches, id);
+}
+
+static int find_matches(const char *word, char ***matches) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(job_list_done) JobList jobs = {};
+        int k;
+
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = client_list_jobs(bus, &jobs, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        FOREACH_ITEM (job, &jobs, items)
+                if (add_match(matches, word, job->job) < 0)
+                        return client_fail(-ENOMEM);
+        return EXIT_DONE;
+}
+
+static int expand(char **word, bool is_backup) {
+        _cleanup_strv_ char **matches = NULL;
+        int k;
+
+        if (!*word || !is_abbreviation(*word) || (is_backup && path_exists(*word) > 0))
+                return EXIT_DONE;
+
+        k = find_matches(*word, &matches);
+        if (k != EXIT_DONE || !matches)
+                return k;
+
+        if (matches[1]) {
+                _cleanup_free_ char *all = strv_join(matches, ", ");
+
+                fprintf(stderr, "dhetcd: The ID %s is ambiguous: %s\n", *word, all ?: "?");
+                return EXIT_FAILED;
+        }
+
+        *word = pool_strdup(&whole_ids, matches[0]);
+        if (!*word)
+                return client_fail(-ENOMEM);
+        return EXIT_DONE;
+}
+
+int expand_job_arguments(const Verb *verb, char **argv) {
+        const JobKind *planned = has_word("plan check", verb->name) ? job_kind_from_string(argv[1]) : NULL;
+
+        if (!verb->takes_jobs && !(planned && planned->takes_backup))
+                return EXIT_DONE;
+
+        for (char **word = argv + 1; *word; word++) {
+                int k = expand(word, planned || verb->offer == offer_snapshots);
+                if (k != EXIT_DONE)
+                        return k;
+        }
+        return expand((char **) &args.from_snapshot, /* is_backup= */ true);
+}
