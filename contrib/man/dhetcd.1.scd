@@ -287,13 +287,14 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	Show every setting of *dhetcd.conf*(5) with its value on this host, and the file and line that set it. Unknown settings are
 	listed. An invalid value is reported, with exit code 1.
 
-*trust* _HOST_
-	Fetch the ssh host keys of _HOST_, show their fingerprints, ask for confirmation, and store them in
+*trust* _HOST_...
+	Fetch the ssh host keys of each _HOST_, show their fingerprints, ask for confirmation, and store them in
 	_/etc/dhetcd/known_hosts_ (*KnownHostsFile=* in *dhetcd.conf*(5)). Without a terminal, *--fingerprint=* or *--yes* is
 	required. For a host that is already known there or in _/etc/ssh/ssh_known_hosts_, the keys are only compared: a changed key
-	is refused, whatever the options. Must be run as root.
+	is refused, whatever the options. The exit code is 1 if any host was not trusted. For several hosts, *--json=* prints an
+	array of their results. Must be run as root.
 
-*trust --list*; *trust --remove* _HOST_
+*trust --list*; *trust --remove* _HOST_...
 	List the keys of both files; remove the stored keys of _HOST_.
 
 *cnf show*, *cnf check*, *cnf add* [_HOST_...], *cnf remove* _HOST_...

@@ -14,7 +14,8 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 
 The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an
 earlier one, and an empty value resets a name or path to its default. Names of sections and settings are not case-sensitive.
-Lines that begin with _#_ or _;_ are comments, and so is the rest of a line after a space or tab that is followed by one of
+*HostName=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
+Lines may end with LF, CR LF or CR. Lines that begin with _#_ or _;_ are comments, and so is the rest of a line after a space or tab that is followed by one of
 the two. A line has at most 198 characters, and must not begin with a space.
 
 The configuration is read when a job is requested, on the host where it is requested, and the job keeps the options that it
@@ -38,6 +39,12 @@ login shell before the connection is established is ignored.
 
 *KnownHostsFile=*
 	The host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.
+
+*HostName=*
+	A node's etcd address, a space, and the name or address at which ssh reaches that host, for example on a management
+	network: "HostName=10.128.1.150 dh2-mgmt". One line for each host; all hosts can have the same lines. The host key is
+	looked up under that name, and *dhetcd trust* stores it there. On the command line, a host name that leads to the second
+	word stands for the etcd address. Default: none; ssh connects to the etcd address.
 
 *Port=*
 	1 to 65535. Default: 22.
@@ -138,6 +145,25 @@ login shell before the connection is established is ignored.
 	whoever can write to _install_, _bin_ or _lib_ below _/usr/illumon/latest_ can become root. With _no_, such a host is
 	refused before anything is changed. Set _yes_ if you accept that, for example because DH_ADMIN_USER owns the installation
 	and may run these scripts with *sudo* anyway. Read on the host concerned. Default: no.
+
+*LoginEnvironment=*
+	_yes_ or _no_: whether the scripts get the variables of root's login on their host: those of _/etc/environment_, and those
+	that root's login shell exports. That shell runs in the script's sandbox, for at most 5 seconds. _pam_env.conf_ is not
+	read, and *TMPDIR* is not passed on. Unless *WritableByOthers=* is set, the login is skipped if another account can change
+	_/etc/environment_, _/etc/profile.d_ or the shell's startup files, and a folder that the login adds to *PATH* is dropped if
+	another account can write it. The script's output says so; no variable is logged. The installer gets the login of the account
+	that runs it. Read on the host concerned. Default: yes.
+
+*Environment=*
+	More variables for the scripts and the installer, as _NAME_=_VALUE_, separated by spaces, with quotes around a value that has
+	spaces. $_NAME_ and ${_NAME_} stand for the value so far, and $$ for a dollar sign: "Environment=PATH=/opt/jdk/bin:$PATH".
+	Every account can read this file. Read on the host concerned. Default: none.
+
+*Answer=*
+	A part of a script's question, " => ", and the line that is typed in reply: "Answer=Overwrite the package? => y". An empty
+	answer is the Enter key. For a secret, "file:_PATH_" stands for the first line of a file that only root can change. Answers are
+	not logged. A question without an answer reads the end of the input, and is shown with the script's output. A script that
+	keeps asking is stopped. Read on the host concerned. Default: none.
 
 # [INSTALL]
 

@@ -11,6 +11,7 @@
 #include <inttypes.h>
 #include <stddef.h>
 
+#include "config-lists.h"
 #include "error.h"
 #include "fs.h"
 #include "string-util.h"
@@ -22,6 +23,7 @@ typedef enum KeyType {
         KEY_PATH,
         KEY_PATHS,
         KEY_RESTART, /* the last whose field is a string */
+        KEY_LIST,    /* each line adds an item */
         KEY_UNSIGNED,
         KEY_UINT64,
         KEY_SECONDS,
@@ -34,6 +36,7 @@ typedef struct Key {
         size_t offset;
         const char *initial; /* its default, as a file would have it; NULL: none */
         uint64_t min, max;   /* of numbers, in the unit of the file */
+        int (*add)(char ***list, const char *value, const char **ret_wrong); /* of a list */
 } Key;
 
 #define SECONDS_MAX (366U * 86400U)
@@ -42,6 +45,7 @@ static const Key keys[] = {
         { "ssh", "User", KEY_STRING, offsetof(Config, ssh_user), "root" },
         { "ssh", "IdentityFile", KEY_PATH, offsetof(Config, ssh_identity_file), NULL },
         { "ssh", "KnownHostsFile", KEY_PATH, offsetof(Config, ssh_known_hosts_file), CONFIG_KNOWN_HOSTS_FILE },
+        { "ssh", "HostName", KEY_LIST, offsetof(Config, ssh_host_names), .add = host_names_add },
         { "ssh", "Port", KEY_UNSIGNED, offsetof(Config, ssh_port), "22", 1, 65535 },
         { "ssh", "ConnectTimeoutSec", KEY_UNSIGNED, offsetof(Config, ssh_connect_timeout_sec), "10", 1, 3600 },
         { "etcd", "CAFile", KEY_PATH, offsetof(Config, etcd_ca_file), NULL },
@@ -67,6 +71,9 @@ static const Key keys[] = {
         { "scripts", "CopyPaths", KEY_PATHS, offsetof(Config, script_copy_paths), NULL },
         { "scripts", "WritePaths", KEY_PATHS, offsetof(Config, script_write_paths), NULL },
         { "scripts", "WritableByOthers", KEY_BOOLEAN, offsetof(Config, scripts_writable_by_others), "no" },
+        { "scripts", "LoginEnvironment", KEY_BOOLEAN, offsetof(Config, script_login_environment), "yes" },
+        { "scripts", "Environment", KEY_LIST, offsetof(Config, script_environment), .add = assignments_add },
+        { "scripts", "Answer", KEY_LIST, offsetof(Config, script_answers), .add = answers_add },
         { "install", "TimeoutSec", KEY_SECONDS, offsetof(Config, install_timeout_usec), "10800", 1, SECONDS_MAX },
         { "metrics", "TextfileDirectory", KEY_PATH, offsetof(Config, textfile_directory), CONFIG_TEXTFILE_DIRECTORY },
 };
@@ -153,6 +160,11 @@ static int set_key(Config *c, const Key *key, const char *value, const char **re
         case KEY_RESTART:
                 *ret_wrong = "must be \"needed\" or \"always\"";
                 return streq(value, "needed") || streq(value, "always") ? set_string(field, value) : -EINVAL;
+        case KEY_LIST:
+                if (*value != '\0')
+                        return key->add(field, value, ret_wrong);
+                strv_free(TAKE_PTR(*(char ***) field));
+                return 0;
         case KEY_BOOLEAN:
                 *ret_wrong = "must be yes or no";
                 b = boolean_from_string(value);
@@ -203,7 +215,11 @@ static int on_key(void *userdata, const char *section, const char *name, const c
                         k = note_source(r, i, *value != '\0');
                 if (k == -ENOMEM)
                         r->error = k;
-                else if (k < 0) {
+                else if (k < 0 && keys[i].type == KEY_LIST) { /* the value may be secret */
+                        _cleanup_free_ char *what = format("%s= ", name);
+
+                        note_problem(r, &r->errors, what ?: name, wrong);
+                } else if (k < 0) {
                         _cleanup_free_ char *what = format("%s= %s, not ", name, wrong);
                         _cleanup_free_ char *quoted = format("\"%s\"", value);
 
@@ -226,20 +242,43 @@ static void strip_comment(char *line) {
                 }
 }
 
+/* Reads a character; CR and CR LF become LF. */
+static int read_character(FILE *file) {
+        int c = fgetc(file);
+
+        if (c != '\r')
+                return c;
+
+        c = fgetc(file);
+        if (c != '\n' && c != EOF)
+                (void) ungetc(c, file);
+        return '\n';
+}
+
 static char *read_config_line(char *buffer, int size, void *stream) {
         Reader *r = stream;
-        size_t n;
+        bool too_long = false;
+        size_t n = 0;
         int c;
 
-        if (!fgets(buffer, size, r->file))
+        c = read_character(r->file);
+        if (c == EOF)
                 return NULL;
         r->line++;
-        n = strlen(buffer);
 
-        if (n > 0 && buffer[n - 1] != '\n' && (c = fgetc(r->file)) != EOF) {
+        for (; c != EOF && c != '\n'; c = read_character(r->file)) {
+                if (c == '\0') {
+                        note_problem(r, &r->errors, "the file has NUL bytes; if it is UTF-16, save it as UTF-8", "");
+                        return NULL;
+                }
+                too_long = n + 2 >= (size_t) size;
+                if (!too_long)
+                        buffer[n++] = (char) c;
+        }
+        strcpy(buffer + n, "\n");
+
+        if (too_long) {
                 note_problem(r, &r->errors, "the line is too long", "");
-                while (c != EOF && c != '\n')
-                        c = fgetc(r->file);
                 return strcpy(buffer, "\n");
         }
         if ((*buffer == ' ' || *buffer == '\t') && !strchr("\r\n;#", buffer[strspn(buffer, " \t")])) {
@@ -386,6 +425,8 @@ Config *config_free(Config *c) {
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 if (keys[i].type <= KEY_RESTART)
                         free(*(char **) ((char *) c + keys[i].offset));
+                if (keys[i].type == KEY_LIST)
+                        strv_free(*(char ***) ((char *) c + keys[i].offset));
                 if (c->sources)
                         free(c->sources[i]);
         }
@@ -404,6 +445,8 @@ static char *value_of(const Config *c, const Key *key) {
         case KEY_PATHS:
         case KEY_RESTART:
                 return strdup(*(char *const *) field ?: "");
+        case KEY_LIST:
+                return strv_join(*(char **const *) field, "\n");
         case KEY_BOOLEAN:
                 return strdup(*(const bool *) field ? "yes" : "no");
         case KEY_UNSIGNED:
@@ -422,10 +465,16 @@ int config_each(const Config *c,
                 void *userdata) {
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 _cleanup_free_ char *value = value_of(c, keys + i);
-                int r = value ? callback(userdata, keys[i].section, keys[i].name, value, c->sources[i]) : -ENOMEM;
+                char *rest = value;
 
-                if (r < 0)
-                        return r;
+                if (!value)
+                        return -ENOMEM;
+
+                while (rest) { /* a list has a line for each item */
+                        int r = callback(userdata, keys[i].section, keys[i].name, strsep(&rest, "\n"), c->sources[i]);
+                        if (r < 0)
+                                return r;
+                }
         }
         return 0;
 }

@@ -20,6 +20,7 @@ typedef struct Config {
         char *ssh_user;
         char *ssh_identity_file; /* NULL: ssh's own default */
         char *ssh_known_hosts_file;
+        char **ssh_host_names; /* as config-lists.h reads them */
         unsigned ssh_port;
         unsigned ssh_connect_timeout_sec;
 
@@ -31,6 +32,8 @@ typedef struct Config {
         char *script_copy_paths;  /* separated by spaces: of these the vendor's scripts see copies, beside the usual */
         char *script_write_paths; /* the same: these they change on the host itself, and a rollback restores them */
         bool scripts_writable_by_others; /* the vendor's scripts run as root though others can write them */
+        bool script_login_environment;
+        char **script_environment, **script_answers; /* as config-lists.h reads them */
 
         char *restart;        /* "needed" or "always" */
         uint64_t sync_margin; /* raft entries a learner may be behind the leader */

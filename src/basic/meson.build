@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 basic_sources = files(
   'certificates.c',
+  'config-lists.c',
   'config.c',
   'digest.c',
   'error.c',

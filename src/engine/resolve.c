@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <netdb.h>
 
+#include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/node-name.h"
 #include "gather.h"
@@ -52,6 +53,46 @@ static int look_up_host(const char *name, char ***ret, char **reterr) {
                             "'%s' resolves only to a loopback or link-local address. Name another host, by the address "
                             "at which the members reach it",
                             name);
+        return 0;
+}
+
+static bool is_same_host(const char *ssh_name, const char *name, char *const *addresses) {
+        _cleanup_strv_ char **of_ssh = NULL;
+
+        if (strcasecmp(ssh_name, name) == 0 || strv_contains(addresses, ssh_name))
+                return true;
+        if (!addresses || look_up_host(ssh_name, &of_ssh, NULL) < 0)
+                return false;
+
+        STRV_FOREACH (address, of_ssh)
+                if (strv_contains(addresses, *address))
+                        return true;
+        return false;
+}
+
+/* As look_up_host(), but a name that leads to the ssh side of a HostName= line stands for its etcd address. */
+static int look_up_node(const Config *config, const char *name, char ***ret, char **reterr) {
+        _cleanup_strv_ char **addresses = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = look_up_host(name, &addresses, &why);
+
+        STRV_FOREACH (item, config->ssh_host_names) {
+                _cleanup_free_ char *address = strndup(*item, strcspn(*item, " "));
+
+                if (!address)
+                        return -ENOMEM;
+                if (is_same_host(host_names_find(config->ssh_host_names, address), name, addresses) &&
+                    add_once(ret, address) < 0)
+                        return -ENOMEM;
+        }
+        if (*ret)
+                return 0;
+        if (r < 0)
+                return fail(reterr, r, "%s", error_text(why, r));
+
+        *ret = TAKE_PTR(addresses);
         return 0;
 }
 
@@ -112,7 +153,7 @@ int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS
         if (!node_name_is_valid(name))
                 return fail(reterr, -EINVAL, "'%s' is not a valid IP address or host name", SHORT(name));
 
-        r = look_up_host(name, &of_host, reterr);
+        r = look_up_node(w->config, name, &of_host, reterr);
         if (r < 0 && (!member || r == -ENOMEM))
                 return r;
         if (!member)

@@ -88,6 +88,7 @@ SshOptions work_ssh_options(const Work *w) {
                 .known_hosts = w->config->ssh_known_hosts_file,
                 .port = w->config->ssh_port,
                 .connect_timeout = w->config->ssh_connect_timeout_sec,
+                .host_names = w->config->ssh_host_names,
         };
 }
 

@@ -33,6 +33,7 @@ typedef struct SshOptions {
         const char *known_hosts;   /* besides /etc/ssh/ssh_known_hosts; NULL: that alone */
         unsigned port;
         unsigned connect_timeout; /* seconds */
+        char *const *host_names;  /* HostName= of dhetcd.conf */
 } SshOptions;
 
 typedef struct HostClient HostClient;

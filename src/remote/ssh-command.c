@@ -4,6 +4,7 @@
 
 #include <glob.h>
 
+#include "basic/config-lists.h"
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
@@ -128,7 +129,7 @@ int ssh_command(const char *address, const SshOptions *options, char ***ret, cha
         if (r >= 0)
                 r = append_identity(&argv, identity);
         if (r >= 0)
-                r = append_destination(&argv, options->user, address);
+                r = append_destination(&argv, options->user, host_names_find(options->host_names, address));
         if (r < 0)
                 return r;
 

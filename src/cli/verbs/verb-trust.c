@@ -8,6 +8,7 @@
 #include <libgen.h>
 #include <sys/file.h>
 
+#include "basic/config-lists.h"
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/event.h"
@@ -16,21 +17,23 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/table.h"
+#include "cli/waiting.h"
 #include "remote/known-hosts.h"
 
 #define SCAN_SECONDS 20U
 #define LOOKUP_SECONDS 10U
 
 typedef struct Trust {
-        Config *config;
+        const Config *config;
         const char *address;
+        const char *ssh_name;     /* what ssh connects to */
+        json_t *results;          /* for --json= */
         char *name;               /* in known_hosts */
         KnownKeys offered, known; /* by the host; for it, in both files */
         size_t pinned;            /* how many of the known are in our own file, the first */
 } Trust;
 
 static void trust_done(Trust *t) {
-        config_free(t->config);
         free(t->name);
         known_keys_done(&t->offered);
         known_keys_done(&t->known);
@@ -52,13 +55,16 @@ static int lookup_known_keys(Trust *t, const char *file) {
 
 static int scan(Trust *t) {
         _cleanup_free_ char *port = format("%u", t->config->ssh_port), *seconds = NULL, *output = NULL;
+        Waiting *waiting;
         int r;
 
         seconds = format("%u", t->config->ssh_connect_timeout_sec);
         if (!port || !seconds)
                 return -ENOMEM;
-        r = program_read((const char *const[]){ "ssh-keyscan", "-T", seconds, "-p", port, "--", t->address, NULL },
+        waiting = waiting_begin("Waiting for the ssh server");
+        r = program_read((const char *const[]){ "ssh-keyscan", "-T", seconds, "-p", port, "--", t->ssh_name, NULL },
                          SCAN_SECONDS, &output);
+        waiting_end(waiting);
         return r < 0 ? r : known_keys_read(output, &t->offered);
 }
 
@@ -81,7 +87,9 @@ static int find_out(Trust *t) {
         }
         if (r == -ETIMEDOUT || t->offered.n == 0) {
                 fprintf(stderr,
-                        "dhetcd: %s: no ssh server answered on port %u, or it is temporarily refusing connections; on "
+                        "dhetcd: %s: no ssh server answered on port %u, or it is temporarily refusing connections. If "
+                        "it listens at another address, set HostName=ETCD-ADDRESS SSH-ADDRESS in the section [ssh] of "
+                        "/etc/dhetcd/dhetcd.conf; on "
                         "that host, see: systemctl status sshd\n",
                         t->address, t->config->ssh_port);
                 return EXIT_FAILED;
@@ -212,7 +220,7 @@ static int read_known_hosts(const char *path, char **ret, char **reterr) {
 }
 
 /* Replaces our own file by what `edit` makes of it (NULL on OOM). Two at once must not lose each other's lines. */
-static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *text)) {
+static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *text), bool *ret_changed) {
         const char *path = t->config->ssh_known_hosts_file;
         _cleanup_free_ char *copy = strdup(path), *text = NULL, *edited = NULL, *why = NULL;
         const char *dir = copy ? dirname(copy) : NULL;
@@ -226,10 +234,9 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
         edited = r >= 0 ? edit(t, text) : NULL;
         if (r >= 0 && !edited)
                 r = -ENOMEM;
-        if (r >= 0 && streq(edited, text)) {
-                fprintf(stderr, "dhetcd: %s has no key of %s; see \"dhetcd trust --list\"\n", path, t->name);
-                return EXIT_FAILED;
-        }
+        *ret_changed = !streq(edited, text);
+        if (r >= 0 && !*ret_changed)
+                return EXIT_DONE;
         if (r >= 0)
                 r = path_exists(path) > 0
                             ? replace_file_durable(path, edited, strlen(edited))
@@ -264,7 +271,7 @@ static char *without_host(const Trust *t, const char *text) {
 }
 
 /* The host's keys that are trusted; `changed`: from now on, or, of none, no longer. */
-static int print_trusted(const char *address, const KnownKeys *keys, bool changed) {
+static int add_result(const Trust *t, const KnownKeys *keys, bool changed) {
         _cleanup_json_ json_t *array = json_array(), *v = NULL;
 
         if (args.json == JSON_OFF)
@@ -272,12 +279,15 @@ static int print_trusted(const char *address, const KnownKeys *keys, bool change
         for (size_t i = 0; keys && i < keys->n; i++)
                 (void) json_array_append_new(array, json_pack("{s:s, s:s}", "type", keys->items[i].type, "fingerprint",
                                                               keys->items[i].fingerprint));
-        v = json_pack("{s:s, s:b, s:O}", "host", address, "changed", (int) changed, "keys", array);
-        return v ? print_json(v) : client_fail(-ENOMEM);
+        v = json_pack("{s:s, s:b, s:O}", "host", t->address, "changed", (int) changed, "keys", array);
+        if (json_array_append(t->results, v) < 0)
+                return client_fail(-ENOMEM);
+        return EXIT_DONE;
 }
 
 static int pin(const Trust *t) {
-        int k = edit_known(t, with_offered);
+        bool changed;
+        int k = edit_known(t, with_offered, &changed);
 
         if (k != EXIT_DONE)
                 return k;
@@ -287,7 +297,7 @@ static int pin(const Trust *t) {
                           t->offered.items[i].fingerprint);
         if (!args.quiet)
                 fprintf(stderr, "%s is trusted: written to %s.\n", t->address, t->config->ssh_known_hosts_file);
-        return print_trusted(t->address, &t->offered, true);
+        return add_result(t, &t->offered, true);
 }
 
 /* ---- the verb ---- */
@@ -307,20 +317,48 @@ static int trust_host_keys(Trust *t) {
                         return k;
                 if (!args.quiet)
                         fprintf(stderr, "%s is already trusted.\n", t->address);
-                return print_trusted(t->address, &t->known, false);
+                return add_result(t, &t->known, false);
         }
         k = confirm_keys(t);
         return k == EXIT_DONE ? pin(t) : k;
 }
 
-static int remove_trust(const Trust *t) {
-        int k = edit_known(t, without_host);
+/* Our own file has no plain line for the host. That is an error only if ssh still finds a key. */
+static int check_forgotten(Trust *t) {
+        const char *const files[] = { t->config->ssh_known_hosts_file, GLOBAL_KNOWN_HOSTS };
 
+        for (size_t i = 0; i < ELEMENTSOF(files); i++) {
+                int r = lookup_known_keys(t, files[i]);
+                if (r < 0)
+                        return client_fail(r);
+
+                if (t->known.n > 0 && !has_authority_key(&t->known)) {
+                        fprintf(stderr,
+                                "dhetcd: The key of %s was not stored by dhetcd. To remove it, run: ssh-keygen -R '%s' "
+                                "-f %s\n",
+                                t->name, t->name, files[i]);
+                        return EXIT_FAILED;
+                }
+        }
+
+        if (!args.quiet)
+                fprintf(stderr, "%s has no key of %s; nothing was changed.\n", files[0], t->name);
+        return add_result(t, NULL, false);
+}
+
+static int remove_trust(Trust *t) {
+        bool changed;
+        int k;
+
+        k = edit_known(t, without_host, &changed);
         if (k != EXIT_DONE)
                 return k;
+        if (!changed)
+                return check_forgotten(t);
+
         log_event(EVENT_HOST_DISTRUSTED, LOG_NOTICE, &(EventContext){ .host = t->address },
                   "The ssh host key of %s is no longer trusted", t->address);
-        return print_trusted(t->address, NULL, true);
+        return add_result(t, NULL, true);
 }
 
 static int list_file(const char *path, json_t *array) {
@@ -351,7 +389,7 @@ static int list_file(const char *path, json_t *array) {
         return EXIT_DONE;
 }
 
-static int list_trust(const Trust *t) {
+static int list_trust(const Config *config) {
         static const Column columns[] = {
                 { "HOST", "host" }, { "TYPE", "type" }, { "IS", "is" }, { "FINGERPRINT", "fingerprint" },
                 { "FILE", "file" },
@@ -359,7 +397,7 @@ static int list_trust(const Trust *t) {
         _cleanup_json_ json_t *array = json_array();
         json_t *v;
         size_t i;
-        int k = list_file(t->config->ssh_known_hosts_file, array);
+        int k = list_file(config->ssh_known_hosts_file, array);
 
         if (k == EXIT_DONE)
                 k = list_file(GLOBAL_KNOWN_HOSTS, array);
@@ -376,35 +414,65 @@ static int usage(const char *text) {
         return EXIT_USAGE;
 }
 
+static int trust_one(const Config *config, const char *address, json_t *results) {
+        _cleanup_(trust_done) Trust t = { .config = config, .address = address, .results = results };
+
+        t.ssh_name = host_names_find(config->ssh_host_names, address);
+        t.name = known_host_name(t.ssh_name, config->ssh_port);
+        if (!t.name)
+                return client_fail(-ENOMEM);
+
+        if (args.remove)
+                return remove_trust(&t);
+        return trust_host_keys(&t);
+}
+
+/* A host that fails does not keep the others from their turn. */
+static int trust_each(const Config *config, char *const *addresses) {
+        _cleanup_json_ json_t *results = json_array();
+        const json_t *shown;
+        bool failed = false;
+
+        STRV_FOREACH (address, addresses)
+                if (trust_one(config, *address, results) != EXIT_DONE)
+                        failed = true;
+
+        shown = addresses[1] ? results : json_array_get(results, 0);
+        if (json_array_size(results) > 0 && print_json(shown) != EXIT_DONE)
+                return EXIT_FAILED;
+        return failed ? EXIT_FAILED : EXIT_DONE;
+}
+
 int verb_trust(int argc, char **argv) {
-        _cleanup_(trust_done) Trust t = { .address = argv[1] };
+        _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *why = NULL;
 
-        if (config_load(NULL, &t.config, NULL, &why) < 0) {
+        if (config_load(NULL, &config, NULL, &why) < 0) {
                 fprintf(stderr, "dhetcd: The configuration is invalid: %s\n", error_text(why, -EINVAL));
                 return EXIT_FAILED;
         }
+
+        if (args.list && (argc > 1 || args.remove))
+                return usage("trust --list takes no host");
         if (args.list)
-                return argc > 1 || args.remove ? usage("trust --list takes no host") : list_trust(&t);
-        if (argc != 2)
-                return usage("trust needs the address of one host, or --list");
-        if (args.fingerprint && (strncmp(args.fingerprint, "SHA256:", 7) != 0 || args.remove))
-                return usage("--fingerprint= takes SHA256:… as printed by ssh-keygen -l, and only with trust HOST");
+                return list_trust(config);
+        if (argc < 2)
+                return usage("trust needs the address of a host, or --list");
+        if (args.fingerprint && (strncmp(args.fingerprint, "SHA256:", 7) != 0 || args.remove || argc > 2))
+                return usage("--fingerprint= takes SHA256:… as printed by ssh-keygen -l, and only to trust one host");
         if (client_check_names() != EXIT_DONE)
                 return EXIT_FAILED;
-        if (address_check(t.address) < 0) {
-                fprintf(stderr, "dhetcd: '");
-                print_clean(stderr, t.address);
-                fprintf(stderr, "' is not an IP address; use for example 10.128.1.150\n");
-                return EXIT_FAILED;
-        }
+
+        STRV_FOREACH (address, argv + 1)
+                if (address_check(*address) < 0) {
+                        fprintf(stderr, "dhetcd: '%s' is not an IP address; use for example 10.128.1.150\n",
+                                SHORT(*address));
+                        return EXIT_FAILED;
+                }
         if (geteuid() != 0) {
                 fprintf(stderr, "dhetcd: Only root may change %s; run the command as root\n",
-                        t.config->ssh_known_hosts_file);
+                        config->ssh_known_hosts_file);
                 return EXIT_FAILED;
         }
-        t.name = known_host_name(t.address, t.config->ssh_port);
-        if (!t.name)
-                return client_fail(-ENOMEM);
-        return args.remove ? remove_trust(&t) : trust_host_keys(&t);
+        return trust_each(config, argv + 1);
 }

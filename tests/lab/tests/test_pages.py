@@ -59,7 +59,7 @@ class Pages(LabCase):
         for command in commands.splitlines():
             script = "; ".join(["cd", "export SYSTEMD_PAGER=cat", *self.variables[page], command])
             argv = ["script", "-qec", shlex.join(["bash", "-eo", "pipefail", "-c", script]), "/dev/null"]
-            done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n", check=False)
+            done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n" * 2, check=False)
             print(f"{host}# {command}\n{done.stdout[-1500:]}")
             self.assertEqual(done.returncode, SUCCEEDED, f"{host}# {command}\n{done.stdout}")
             said += done.stdout

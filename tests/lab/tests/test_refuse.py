@@ -18,7 +18,7 @@ MISUSED = {  # arguments that are too few, too many, of another verb, or no valu
     "unschedule": ["", "a b", "--all"], "remove": ["", "a b", "x --all"], "replace": ["", "a", "a b c", "a b --all"], "show": ["", "a b", "x --force"], "report": ["", "a b", "x --on=y"],
     "watch": ["a b", "x --all"], "cancel": ["", "a b", "x --no-block"], "rollback": ["", "a b", "x --all"],
     "recover": ["", "a b", "x --all", "--all --takeover", "x --takeover --without=y", "x --force"], "config": ["x", "--file=x"], "rescue": ["a b", "--force"],
-    "trust": ["", "a b", "--list x", "x --fingerprint=MD5:12"],
+    "trust": ["", "a b --fingerprint=SHA256:x", "--list x", "x --fingerprint=MD5:12"],
     "cnf": ["", "other", "show --file=x --installer-dir=y", "check x", "add --fix"], "install": ["", "x", "--installer-dir=/ --expect=y"],
     "grow": ["", address(3)],
 }

@@ -85,7 +85,7 @@ class Trust(LabCase):
             self.lab.exec("dh2", ["systemctl", "unmask", "--runtime", "dhetcdd"])
         self.trust("--remove", address(2))
         self.assertEqual(self.pinned(), "")
-        self.trust("--remove", address(2), expect=REFUSED)
+        self.trust("--remove", address(2))  # nothing is left to do
 
     def test_changed_key(self):
         for path in (OWN, GLOBAL):

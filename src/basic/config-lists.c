@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "config-lists.h"
+
+#include <assert.h>
+
+#include "node-name.h"
+#include "string-util.h"
+
+#define BLANKS " \t"
+#define ARROW " =>"
+
+int host_names_add(char ***list, const char *value, const char **ret_wrong) {
+        size_t n = strcspn(value, BLANKS);
+        _cleanup_free_ char *first = strndup(value, n), *item = NULL;
+        const char *name = value + n + strspn(value + n, BLANKS);
+        char address[ADDRESS_MAX], other[ADDRESS_MAX];
+
+        if (!first)
+                return -ENOMEM;
+
+        *ret_wrong = "must be a node's etcd address, a space, and the name or address that ssh connects to";
+        if (!address_canonical(first, address))
+                return -EINVAL;
+        if (address_canonical(name, other))
+                name = other;
+        else if (!node_name_is_valid(name) || *name == '-')
+                return -EINVAL;
+
+        item = format("%s %s", address, name);
+        if (!item)
+                return -ENOMEM;
+        return strv_append(list, item);
+}
+
+const char *host_names_find(char *const *list, const char *address) {
+        const char *found = address;
+        size_t n = strlen(address);
+
+        STRV_FOREACH (item, list)
+                if (strncmp(*item, address, n) == 0 && (*item)[n] == ' ')
+                        found = *item + n + 1;
+        return found;
+}
+
+/* Copies the next word without its quotes. Returns the text after it, or NULL if a quote is not closed. */
+static const char *take_word(const char *text, char *word) {
+        char quote = '\0';
+
+        for (; *text && (quote || !strchr(BLANKS, *text)); text++)
+                if (*text == quote)
+                        quote = '\0';
+                else if (!quote && strchr("\"'", *text))
+                        quote = *text;
+                else
+                        *word++ = *text;
+
+        *word = '\0';
+        return quote ? NULL : text + strspn(text, BLANKS);
+}
+
+int assignments_add(char ***list, const char *value, const char **ret_wrong) {
+        _cleanup_free_ char *word = strdup(value);
+
+        if (!word)
+                return -ENOMEM;
+
+        *ret_wrong = "must be NAME=VALUE, separated by spaces; put quotes around a value that has spaces";
+        while (*value) {
+                size_t n;
+                int r;
+
+                value = take_word(value, word);
+                n = strspn(word, VARIABLE_CHARACTERS);
+                if (!value || n == 0 || word[n] != '=')
+                        return -EINVAL;
+
+                r = strv_append(list, word);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int answers_add(char ***list, const char *value, const char **ret_wrong) {
+        *ret_wrong = "must be a part of the question, \" => \", and the answer";
+        if (!strstr(value, ARROW))
+                return -EINVAL;
+        return strv_append(list, value);
+}
+
+const char *answers_find(char *const *list, const char *question) {
+        const char *found = NULL;
+
+        STRV_FOREACH (item, list) {
+                const char *arrow = strstr(*item, ARROW);
+                size_t n;
+
+                assert(arrow);
+                n = (size_t) (arrow - *item);
+                while (n > 0 && strchr(BLANKS, (*item)[n - 1]))
+                        n--;
+                if (memmem(question, strlen(question), *item, n))
+                        found = arrow + strlen(ARROW);
+        }
+        return found ? found + strspn(found, BLANKS) : NULL;
+}
