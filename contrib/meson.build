@@ -11,7 +11,9 @@ install_data('dhetcd.conf', install_dir : get_option('sysconfdir') / 'dhetcd')
 # Asked by both packages before they are removed.
 install_data('packaging/prepare-removal', install_dir : libexec, install_mode : 'rwxr-xr-x')
 
-# An example for the administrator: where dhetcdd's own units are, it would be in force.
+install_data('prometheus/dhetcd.rules.yml', install_dir : share / 'dhetcd/prometheus')
+
+# Units that administrators have copied name the script by this path.
 install_data('notify/dhetcd-notify', install_dir : share / 'dhetcd/notify', install_mode : 'rwxr-xr-x')
 configure_file(input : 'notify/dhetcd-notify@.service.in', output : 'dhetcd-notify@.service',
   configuration : { 'SHARE' : share }, install_dir : share / 'dhetcd/notify')
@@ -20,6 +22,8 @@ configure_file(input : 'notify/dhetcd-notify@.service.in', output : 'dhetcd-noti
 man_pages = {
   'dhetcd.1' : 'dhetcd.1.scd',
   'dhetcd-doctor.1' : 'dhetcd-doctor.1.scd',
+  'dhetcd-backup.1' : 'dhetcd-backup.1.scd',
+  'dhetcd-monitor.8' : 'dhetcd-monitor.8.scd',
   'dhetcd-install.1' : 'dhetcd-install.1.scd',
   'dhetcd-rescue.1' : 'dhetcd-rescue.1.scd',
   'dhetcd-restore.1' : 'dhetcd-restore.1.scd',

@@ -2,6 +2,7 @@
 unit_conf = configuration_data({
   'BINDIR' : prefix / get_option('bindir'),
   'LIBEXECDIR' : libexec,
+  'SHARE' : prefix / get_option('datadir'),
 })
 
 # The front doors of an operator.
@@ -13,7 +14,7 @@ adding = 'man:dhetcd-add@.service(8) man:dhetcd(1)'
 foreach unit, what : {
   'dhetcd-add@.service' : ['Add %I to the etcd cluster', 'add -- %I', adding],
   'dhetcd-scheduled@.service' : ['Add %I to the etcd cluster, as scheduled', 'add --scheduled -- %I', adding],
-  'dhetcd-backup.service' : ['Save a backup of etcd\'s data', 'backup', 'man:dhetcd(1)'],
+  'dhetcd-backup.service' : ['Save, verify and copy a backup of etcd\'s data', 'backup --nightly', 'man:dhetcd-backup(1)'],
 }
   configure_file(input : 'dhetcd-add@.service.in', output : unit, install_dir : units_dir,
     configuration : configuration_data({
@@ -24,6 +25,20 @@ foreach unit, what : {
     }))
 endforeach
 install_data('dhetcd-add@.timer', 'dhetcd-backup.timer', install_dir : units_dir)
+
+# Findings and failures become notifications and metrics.
+foreach unit, what : {
+  'dhetcd-doctor.service' : ['Run dhetcd\'s doctor, and report what has changed', 'doctor', 'dhetcd-failed@%n.service'],
+  'dhetcd-failed@.service' : ['Report the failure of %i', 'failed %i', ''],
+}
+  configure_file(input : 'dhetcd-doctor.service.in', output : unit, install_dir : units_dir,
+    configuration : { 'LIBEXECDIR' : libexec, 'DESCRIPTION' : what[0], 'COMMAND' : what[1], 'ON_FAILURE' : what[2] })
+endforeach
+foreach unit : ['dhetcd-notify@.service', 'dhetcd-outbox.service']
+  configure_file(input : unit + '.in', output : unit, configuration : unit_conf, install_dir : units_dir)
+  install_data('sendmail.conf', install_dir : units_dir / unit + '.d')
+endforeach
+install_data('dhetcd-doctor.timer', 'dhetcd-outbox.timer', install_dir : units_dir)
 
 # The daemon on every host, started by the bus, and the slice of all of it.
 configure_file(input : 'dhetcdd.service.in', output : 'dhetcdd.service', configuration : unit_conf, install_dir : units_dir)
@@ -40,6 +55,7 @@ foreach prefix_of_name, files : {
   'watch' : ['sandbox.conf', 'worker.conf'],
   'proof' : ['sandbox.conf', 'proof.conf'],
   'host' : ['sandbox.conf', 'host.conf'],
+  'metrics' : ['sandbox.conf', 'host.conf'],
   'users' : ['sandbox.conf', 'stranger.conf'],
   'users-private' : ['unreadable.conf'], # its name sorts after those of 'users', which count too
   'connect' : ['sandbox.conf', 'stranger.conf'],

@@ -124,6 +124,22 @@ on; null for this one) and *fixable*.
 *backup-old*
 	*dhetcd-backup.timer* is enabled on a host, but the last good backup on any host is more than 50 hours old.
 
+*backup-keys-fell*
+	The last nightly backup has at most half the keys of the one before it, which is kept.
+
+*backup-unverified*, *backup-not-copied*
+	No backup is verified, or none of the last two nights; the last one is on one host only. These and the next two are looked
+	for only where *dhetcd-backup.timer* or *dhetcd-doctor.timer* is enabled.
+
+*single-job-host*
+	Every other member's host has tried to log in to the others, and none reaches all of them.
+
+*notification-unset*
+	A host has a timer enabled, and no recipient; see *dhetcd-monitor*(8).
+
+*notification-failed*
+	A host has messages that sendmail or the webhook did not accept.
+
 *lock-left*
 	A host is locked by a job that has ended on its own host, or whose host does not answer.
 

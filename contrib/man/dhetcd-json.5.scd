@@ -23,7 +23,9 @@ standard output may then be empty.
 	An object with *job*.
 
 *backup --list*
-	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256* and *path*.
+	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256* and *path*; and *reason*,
+	*keys* (or null), *state* (or null), *verified*, *damaged*, *held*, *fell_from*, *made_by*, *cluster_id*, *host* (where the path
+	is) and *copies*. What is unknown is left out. See *dhetcd-backup*(1).
 
 *cluster*
 	What *Probe* of *org.dhetcd1*(5) returns below *cluster*.

@@ -16,7 +16,8 @@ Gives every member the data of _BACKUP_, with or without a quorum. The members s
 a terminal it shows the plan and asks for confirmation; *plan restore* only shows the plan. A plan may take 150 seconds. If
 the backup is too large for that, use *--yes*: the job makes the same checks. Needs the polkit action *org.dhetcd1.restore*.
 
-_BACKUP_ is the ID of a job of this host (*dhetcd backup --list*) or, for root only, a file: an archive of *dhetcd
+_BACKUP_ is the ID of a backup on any member's host (*dhetcd backup --list*) or, for root only, a file, which may be compressed or
+_-_ for standard input: an archive of *dhetcd
 backup --export*, a snapshot of etcd, or a member's _snap/db_. The last has no checksum, and may lack the latest writes.
 
 _JOB_ is a stuck job that has locked the hosts. It ends with the restore.

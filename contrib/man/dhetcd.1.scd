@@ -212,12 +212,10 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	verified. The newest 7 backups are kept, regardless of their age (*KeepBackups=* in *dhetcd.conf*(5)). The job is refused if
 	_/var/lib/dhetcd_, or *Directory=*, has too little space. Needs *org.dhetcd1.backup*.
 
-	For a nightly backup, run *systemctl enable --now dhetcd-backup.timer* on one member's host. The timer starts
-	*dhetcd-backup.service*; *systemctl edit dhetcd-backup.timer* changes its time.
+	For a nightly backup, run *systemctl enable --now dhetcd-backup.timer* on the members' hosts. See *dhetcd-backup*(1).
 
 *backup --list*
-	List the backups of this host, including those made by jobs such as *add* and *remove*, oldest first: time, job, size, path,
-	and the revision that each has at least. *dhetcd restore* _JOB_ restores one.
+	List the backups of this host and of the members' hosts, oldest first. *dhetcd restore* _JOB_ restores one.
 
 *backup --export=*_FILE_ [_JOB_]
 	Make a backup, or take that of _JOB_, and write it as one tar archive, which is all that *dhetcd restore* needs. _-_ is
@@ -421,6 +419,12 @@ A verb refuses an option that it does not take, with exit code 2.
 
 *--dry-run*
 	With *cnf add* and *cnf remove*: only show what would be changed.
+
+*--nightly*
+	With *backup*: also verify it, copy it to other hosts, and prune, as *dhetcd-backup.timer* does.
+
+*--test-notification*
+	With *doctor*: only send a test message; for root. See *dhetcd-monitor*(8).
 
 *--fix*
 	With *doctor*: fix what is safe to fix.

@@ -102,8 +102,8 @@ login shell before the connection is established is ignored.
 	Each host also applies its own values to the records and snapshots that it keeps of other hosts' jobs.
 
 *KeepBackups=*
-	How many backups of *dhetcd backup* are kept, with the records of their jobs; 1 to 10000. *KeepJobs=* and *KeepDays=* do not
-	apply to them. When another backup succeeds, the oldest is removed. Each takes as much disk space as etcd's database.
+	How many manual backups are kept, how many of those made for exports, and for how many days the nightly ones; 1 to 10000.
+	*KeepJobs=* and *KeepDays=* do not apply to them; see *dhetcd-backup*(1). Each takes as much disk space as etcd's database.
 	Default: 7.
 
 # [BACKUP]
@@ -111,7 +111,7 @@ login shell before the connection is established is ignored.
 *Directory=*
 	An existing directory, usually on another file system, in which backups are kept as _JOB/etcd.snapshot_ and _JOB/configuration.tar_. They
 	hold keys and passwords. Those of expired jobs are removed at the next backup; what another installation has left there stays. Empty, the
-	default: in the job's folder in _/var/lib/dhetcd_.
+	default: in _/var/lib/dhetcd_.
 
 *Copies=*
 	How many other members' hosts get a copy of a nightly backup, as far as there are so many; 0 to 16. Default: 2.
@@ -173,9 +173,8 @@ login shell before the connection is established is ignored.
 # [METRICS]
 
 *TextfileDirectory=*
-	The directory of *node_exporter*'s textfile collector. If it exists, _dhetcd.prom_ in it is replaced whenever the state of a
-	job changes; see METRICS in *dhetcdd*(8). An empty value disables the metrics. A directory other than the default needs
-	_ReadWritePaths=_ in a drop-in of *dhetcdd.service*. Default: _/var/lib/prometheus/node-exporter_.
+	The directory of *node_exporter*'s textfile collector. If it exists, the metrics of *dhetcd-monitor*(8) are
+	written there. It must not be below _/home_ or _/tmp_. An empty value disables the metrics. Default: _/var/lib/prometheus/node-exporter_.
 
 Times are whole seconds, from 1 to 31622400 unless stated otherwise.
 

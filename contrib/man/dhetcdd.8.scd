@@ -137,43 +137,10 @@ _authorized_keys_. The user and the group always stay.
 No removal deletes a backup of etcd's data. A purge moves them to _/var/backups/dhetcd/JOB.snapshot_, and says so; *dhetcd restore*
 takes such a file. The configuration and passwords of that time are beside it, in _JOB.configuration.tar_.
 
-# NOTIFICATION
+# NOTIFICATION AND METRICS
 
-When a job of this host ends or gets stuck, *dhetcdd* starts *dhetcd-notify@*_JOB_*.service*, if that unit exists. It is not
-started again for each failed retry of a stuck job. An example that sends mail or calls a webhook is in
-_/usr/share/dhetcd/notify_. To use it:
-
-```
-cp /usr/share/dhetcd/notify/dhetcd-notify@.service /etc/systemd/system/
-echo MAIL_TO=admin@example.com >>/etc/dhetcd/notify.conf
-systemctl daemon-reload
-```
-
-_WEBHOOK=URL_ in that file gets the job as JSON. With neither setting, the unit only logs a warning.
-
-# METRICS
-
-On a host with the textfile collector of *node_exporter* (*TextfileDirectory=* of *dhetcd.conf*(5)):
-
-*dhetcd_jobs{state}*
-	The number of jobs that this host has records of, by state. Alert on the state _stuck_.
-
-*dhetcd_last_backup_timestamp_seconds*
-	When the last successful *dhetcd backup* on this host ended; 0 if there is none. To be alerted when a nightly backup is
-	missing: _time() - max(dhetcd\_last\_backup\_timestamp\_seconds) > 93600_.
-
-*dhetcd_last_good_backup_timestamp_seconds*, *dhetcd_last_verified_backup_timestamp_seconds*
-	The time of the newest backup on this host, by any job, that has not failed a verification; and of the newest that has
-	passed one.
-
-*dhetcd_last_job_info{job,kind,state}*, *dhetcd_last_job_success*
-	The job that ended last, and whether it succeeded (1) or not (0).
-
-*dhetcd_last_job_end_timestamp_seconds*, *dhetcd_last_job_duration_seconds*
-	When it ended, and how long that was after its request.
-
-*dhetcd_last_job_steps{result}*
-	The number of the last job's steps that were done, undone, or whose undo failed (_undo-failed_).
+When a job of this host ends or gets stuck, *dhetcdd* starts *dhetcd-notify@*_JOB_*.service*, and writes metrics: see
+*dhetcd-monitor*(8).
 
 # FILES
 

@@ -55,6 +55,10 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 *job* (s): the stuck job that ends with the restore++
 *others-are-off* (b, false)
 
+	Of "backup":
+
+	*reason* (s): "nightly" or "export"; see *dhetcd-backup*(1)
+
 	Of "verify-backup", which does what *dhetcd backup --verify* does (polkit: *org.dhetcd1.backup*):
 
 	*from-snapshot* (s): as above; by default the newest backup
@@ -81,6 +85,10 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 *Resolve*(_s_ name, _b_ member) → (_s_ json)
 	The *address* of a host name or, with _member_, also of a member's name or ID; or *error*. See NAMING NODES in *dhetcd*(1).
 	All other methods take addresses. polkit: *org.dhetcd1.inspect*
+
+*ListBackups*() → (_s_ json)
+	Returns *backups*, as *dhetcd backup --list* has them, and the *hosts* that were asked, each with *address* and *error* (or
+	null); or *error*. polkit: *org.dhetcd1.inspect*
 
 *Examine*() → (_s_ json)
 	Returns the *findings* of *dhetcd-doctor*(1), and *cluster* as above (or null); or *error*. Nothing is changed on any host.
@@ -163,7 +171,7 @@ _/etc/dbus-1/system.d_ can deny those methods, and *receive_sender*, to all but 
 
 *org.dhetcd1.Host* has the methods of a worker. Each takes a JSON object as a string and answers with another; if it needs
 only a job, the ID alone is accepted. An argument of the wrong type is refused. The bus itself refuses them to all but root and the group *dhetcd-ssh*, as whom
-other hosts log in. *Describe*, *Examine*, *Recall*, *CheckRestore*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
+other hosts log in. *Describe*, *Examine*, *Recall*, *CheckRestore*, *ListBackups*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
 others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
 *ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Survey* tries this
 host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name.
@@ -174,6 +182,9 @@ the steps of the job that has locked this host. *Standby*, which a worker of dhe
 
 *DeliverBackup* receives a backup for a restore, in parts of 2 MiB. Such a method has an array of bytes after its request, and
 another after its answer.
+
+*ManageBackups* expects a copy of a nightly backup, keeps it, or prunes. *StoreCopy* and *FetchCopy* carry a backup's files in parts.
+*TryLogins* reports which members' hosts this host reaches. None of them needs a lock.
 
 Root may also call one of them by hand:
 

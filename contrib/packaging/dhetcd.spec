@@ -87,9 +87,9 @@ fi
 # the group.
 %postun
 if [ "$1" = 0 ]; then
-    for backup in /var/lib/dhetcd/jobs/*/etcd.snapshot /var/lib/dhetcd/jobs/*/*/etcd.snapshot; do
+    for backup in /var/lib/dhetcd/backups/*/etcd.snapshot /var/lib/dhetcd/jobs/*/etcd.snapshot /var/lib/dhetcd/jobs/*/*/etcd.snapshot; do
         [ -f "$backup" ] || continue
-        echo "dhetcd: The backups of etcd's data stay in /var/lib/dhetcd/jobs." >&2
+        echo "dhetcd: The backups of etcd's data stay in /var/lib/dhetcd/jobs and /var/lib/dhetcd/backups." >&2
         break
     done
 fi

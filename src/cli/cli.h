@@ -57,8 +57,9 @@ typedef struct Args {
         char **roles;                /* of new nodes in cluster.cnf */
         bool dry_run;
         const char *export; /* backup: the file, or "-" */
-        bool verify;
-        bool fix; /* doctor */
+        bool verify, nightly;
+        bool test_notification; /* doctor */
+        bool fix;               /* doctor */
 } Args;
 
 extern Args args;

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <systemd/sd-daemon.h>
+
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/record-array.h"
@@ -37,6 +39,8 @@ int client_error(const sd_bus_error *error) {
         fputs("dhetcd: ", stderr);
         print_clean(stderr, text);
         fputc('\n', stderr);
+        if (args.unit) /* dhetcd-failed@.service passes it on */
+                (void) sd_notifyf(0, "STATUS=%s", text);
         return sd_bus_error_has_name(error, DHETCD_ERROR_BUSY) ? EXIT_BUSY : EXIT_FAILED;
 }
 

@@ -25,6 +25,7 @@ cli_sources = files(
   'report/report-tolerance.c',
   'report/report.c',
   'verbs/backup-export.c',
+  'verbs/backup-list.c',
   'verbs/backup-request.c',
   'verbs/calendar.c',
   'verbs/verb-backup.c',

@@ -3,6 +3,7 @@
 #include "job-queue.h"
 
 #include "basic/string-util.h"
+#include "protocol/catalog.h"
 
 #define USEC_PER_DAY (86400U * USEC_PER_SEC)
 
@@ -120,10 +121,18 @@ Job *job_queue_expired(const JobQueue *q, uint64_t now, uint64_t *ret_next) {
         return expired;
 }
 
+static size_t reason_index(const Job *j) {
+        const char *reason = json_get_string(j->options, "reason");
+
+        if (!reason)
+                return 0;
+        return streq(reason, BACKUP_NIGHTLY) ? 1 : 2;
+}
+
 Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
         unsigned
                 newer[_JOB_STATE_MAX] = {}; /* by how they ended: jobs that were refused push out no job that was not */
-        unsigned backups = 0;               /* which push out no job that can still be rolled back */
+        unsigned backups[3] = {};           /* by reason; they push out no job that can still be rolled back */
         unsigned routine = 0;               /* nor do these, which may be made every night too */
         uint64_t newest = 0, second = 0;
 
@@ -145,7 +154,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
                 if (job_state_is_open(j->state) || j->state == JOB_STUCK || j->kept)
                         continue;
                 if (j->kind->is_backup && j->state == JOB_SUCCEEDED) {
-                        if (++backups > keep->keep_backups)
+                        if (++backups[reason_index(j)] > keep->keep_backups)
                                 return j;
                 } else if (j->kind->routine) {
                         if (++routine > keep->keep_jobs)

@@ -9,6 +9,7 @@ dhetcdd_sources = files(
   'job.c',
   'metrics.c',
   'other-jobs.c',
+  'host/host-copies.c',
   'host/host-deliver.c',
   'host/host-history.c',
   'host/host-interface.c',

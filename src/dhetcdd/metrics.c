@@ -8,18 +8,15 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/backup/backup-store.h"
+#include "systemd/textfile.h"
 
 /* By what became of them. */
 typedef struct Steps {
         size_t begun, done, undo_failed;
 } Steps;
 
-static void write_metric_header(FILE *f, const char *name, const char *help) {
-        fprintf(f, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
-}
-
 static void put_states(FILE *f, const JobQueue *q) {
-        write_metric_header(f, "dhetcd_jobs", "Jobs that this host has records of.");
+        textfile_header(f, "dhetcd_jobs", "Jobs that this host has records of.");
         for (JobState s = 0; s < _JOB_STATE_MAX; s++) {
                 size_t n = 0;
 
@@ -38,44 +35,48 @@ static const Job *last_ended(const JobQueue *q) {
         return last;
 }
 
-static void put_last_backup(FILE *f, const JobQueue *q) {
+static void put_last_backup(FILE *f, const JobQueue *q, const StoredBackups *stored) {
         uint64_t newest = 0;
 
         for (size_t i = 0; i < q->n; i++) {
                 const Job *j = q->jobs[i];
 
+                /* Another host may have made the night's backup instead. */
+                if (streq(json_get_string(j->options, "reason"), BACKUP_NIGHTLY) && !stored_backups_find(stored, j->id))
+                        continue;
                 if (j->kind->is_backup && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
                         newest = j->ended_usec;
         }
-        write_metric_header(f, "dhetcd_last_backup_timestamp_seconds",
-                            "When the last successful backup on this host ended; 0 if there is none.");
+        textfile_header(f, "dhetcd_last_backup_timestamp_seconds",
+                        "When the last successful backup on this host ended; 0 if there is none.");
         fprintf(f, "dhetcd_last_backup_timestamp_seconds %.3f\n", (double) newest / USEC_PER_SEC);
 }
 
-static void put_good_backups(FILE *f, const char *jobs_dir) {
-        StoredBackup good, proved;
+static void put_good_backups(FILE *f, const StoredBackups *stored) {
+        const StoredBackup *good = stored_backups_newest(stored, backup_is_good),
+                           *proved = stored_backups_newest(stored, backup_is_verified);
 
-        backup_store_newest(jobs_dir, /* proved= */ false, &good);
-        write_metric_header(
+        textfile_header(
                 f, "dhetcd_last_good_backup_timestamp_seconds",
                 "When the newest backup of any job was made that has not failed a verification; 0 if there is none.");
-        fprintf(f, "dhetcd_last_good_backup_timestamp_seconds %.3f\n", (double) good.usec / USEC_PER_SEC);
+        fprintf(f, "dhetcd_last_good_backup_timestamp_seconds %.3f\n",
+                good ? (double) good->about.usec / USEC_PER_SEC : 0);
 
-        backup_store_newest(jobs_dir, /* proved= */ true, &proved);
-        write_metric_header(f, "dhetcd_last_verified_backup_timestamp_seconds",
-                            "When the newest backup was made that has passed a verification; 0 if there is none.");
-        fprintf(f, "dhetcd_last_verified_backup_timestamp_seconds %.3f\n", (double) proved.usec / USEC_PER_SEC);
+        textfile_header(f, "dhetcd_last_verified_backup_timestamp_seconds",
+                        "When the newest backup was made that has passed a verification; 0 if there is none.");
+        fprintf(f, "dhetcd_last_verified_backup_timestamp_seconds %.3f\n",
+                proved ? (double) proved->about.usec / USEC_PER_SEC : 0);
 }
 
 static void put_result(FILE *f, const Job *j) {
-        write_metric_header(f, "dhetcd_last_job_info", "The job that ended last.");
+        textfile_header(f, "dhetcd_last_job_info", "The job that ended last.");
         fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, j->kind->name,
                 job_state_to_string(j->state));
-        write_metric_header(f, "dhetcd_last_job_success", "Whether the last job succeeded.");
+        textfile_header(f, "dhetcd_last_job_success", "Whether the last job succeeded.");
         fprintf(f, "dhetcd_last_job_success %d\n", j->state == JOB_SUCCEEDED);
-        write_metric_header(f, "dhetcd_last_job_end_timestamp_seconds", "When the last job ended.");
+        textfile_header(f, "dhetcd_last_job_end_timestamp_seconds", "When the last job ended.");
         fprintf(f, "dhetcd_last_job_end_timestamp_seconds %.3f\n", (double) j->ended_usec / USEC_PER_SEC);
-        write_metric_header(f, "dhetcd_last_job_duration_seconds", "Time from the request of the last job to its end.");
+        textfile_header(f, "dhetcd_last_job_duration_seconds", "Time from the request of the last job to its end.");
         fprintf(f, "dhetcd_last_job_duration_seconds %.3f\n",
                 j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
 }
@@ -102,7 +103,7 @@ static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
         if (!dir)
                 return -ENOMEM;
         count_steps(dir, &s);
-        write_metric_header(f, "dhetcd_last_job_steps", "Steps of the last job, by their result.");
+        textfile_header(f, "dhetcd_last_job_steps", "Steps of the last job, by their result.");
         fprintf(f,
                 "dhetcd_last_job_steps{result=\"done\"} %zu\n"
                 "dhetcd_last_job_steps{result=\"undone\"} %zu\n"
@@ -111,39 +112,27 @@ static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
         return 0;
 }
 
-char *metrics_format(const JobQueue *q, const char *jobs_dir) {
+char *metrics_format(const JobQueue *q, const char *jobs_dir, const BackupStore *store) {
+        _cleanup_(stored_backups_done) StoredBackups stored = {};
         const Job *last = last_ended(q);
         char *text = NULL;
         size_t size;
         FILE *f = open_memstream(&text, &size);
-        int r = 0;
+        int r;
 
         if (!f)
                 return NULL;
         put_states(f, q);
-        put_last_backup(f, q);
-        put_good_backups(f, jobs_dir);
+        r = backup_store_list(store, &stored);
+        put_last_backup(f, q, &stored);
+        put_good_backups(f, &stored);
         if (last) {
                 put_result(f, last);
-                r = put_steps(f, last, jobs_dir);
+                RET_GATHER(r, put_steps(f, last, jobs_dir));
         }
         if (fclose(f) != 0 || r < 0) {
                 free(text);
                 return NULL;
         }
         return text;
-}
-
-int metrics_write(const char *directory, const JobQueue *q, const char *jobs_dir, char **reterr) {
-        _cleanup_free_ char *path = NULL, *text = NULL;
-        int r;
-
-        if (*directory == '\0' || path_exists(directory) == 0)
-                return 0;
-        path = format("%s/" METRICS_FILE, directory);
-        text = metrics_format(q, jobs_dir);
-        if (!path || !text)
-                return -ENOMEM;
-        r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
-        return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;
 }

@@ -23,6 +23,7 @@ engine_sources = files(
   'work-ops.c',
   'work.c',
   'backup/configuration.c',
+  'backup/holders.c',
   'backup/proof.c',
   'cluster/alarm.c',
   'cluster/cluster.c',

@@ -3,11 +3,13 @@
 #include "probe.h"
 
 #include "basic/error.h"
+#include "engine/backup/holders.h"
 #include "engine/steps/steps.h"
 #include "forecast.h"
 #include "gather.h"
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
+#include "inspect/unattended.h"
 #include "protocol/probe.h"
 #include "resolve.h"
 
@@ -156,8 +158,24 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
                 answer.cluster = &cluster;
         }
 
+        answer.figures = view_doctor_figures(v, &answer.pool);
+        if (!answer.figures)
+                return -ENOMEM;
+
         *ret = doctor_answer_write(&answer);
         return *ret ? 0 : -ENOMEM;
+}
+
+static int gather_logins(Work *w, View *v) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        InspectedHosts hosts;
+        int r;
+
+        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
+        if (r < 0)
+                return r;
+
+        return inspect_logins(&hosts, v);
 }
 
 static int answer_doctor(Work *w, json_t **ret, char **reterr) {
@@ -177,11 +195,32 @@ static int answer_doctor(Work *w, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = gather_logins(w, &v);
+        if (r < 0)
+                return r;
+
         r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
         if (r < 0)
                 return r;
 
         return write_doctor_answer(&v, &findings, ret);
+}
+
+static int answer_backups(Work *w, json_t **ret, char **reterr) {
+        _cleanup_(holders_done) Holders holders = {};
+        _cleanup_(catalog_done) Catalog catalog = {};
+        int r;
+
+        r = holders_gather(w, &holders, reterr);
+        if (r < 0)
+                return r;
+
+        r = holders_to_catalog(&holders, &catalog);
+        if (r < 0)
+                return r;
+
+        *ret = catalog_write(&catalog);
+        return *ret ? 0 : -ENOMEM;
 }
 
 static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, char **reterr) {
@@ -215,6 +254,8 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
 
         if (request.doctor)
                 return answer_doctor(w, ret, reterr);
+        if (request.backups)
+                return answer_backups(w, ret, reterr);
         if (request.resolve)
                 return answer_resolve(w, &request, ret, reterr);
         if (w->request->nodes)

@@ -35,6 +35,8 @@ host_sources = files(
   'methods/examine.c',
   'methods/fill-data-directory.c',
   'methods/generate.c',
+  'methods/list-backups.c',
+  'methods/manage-backups.c',
   'methods/manage-unit.c',
   'methods/own-data-directory.c',
   'methods/prepare-data-directory.c',
@@ -46,6 +48,7 @@ host_sources = files(
   'methods/snapshot.c',
   'methods/survey.c',
   'methods/try-connect.c',
+  'methods/try-logins.c',
   'methods/undo.c',
   'methods/unpack.c',
   'scripts/data-folders.c',
@@ -57,7 +60,7 @@ host_sources = files(
 )
 executable('dhetcd-host', host_sources,
   c_args : path_args,
-  dependencies : [systemd, protocol, disk, txn, traits],
+  dependencies : [remote, disk, txn, traits],
   install : true,
   install_dir : libexec)
 install_data('methods/read-users', install_dir : libexec, install_mode : 'rwxr-xr-x')

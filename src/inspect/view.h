@@ -93,8 +93,9 @@ typedef struct ViewHost {
         HostFacts facts; /* without an answer: `error` */
         char *error;
         int error_code;
-        int64_t clock_skew; /* microseconds that its clock is ahead of this host's */
-        HostAdmin admin;    /* without a name: not asked, or `admin_error` */
+        int64_t clock_skew;             /* microseconds that its clock is ahead of this host's */
+        char cannot_reach[ADDRESS_MAX]; /* a host that answers this one, but not that one; "": none is known */
+        HostAdmin admin;                /* without a name: not asked, or `admin_error` */
         char *admin_error;
         SurveyAnswer survey; /* empty: not asked, or `survey_error` */
         char *survey_error;

@@ -26,6 +26,14 @@ DEFINE_RECORD(JobFacts, job_facts,
         FIELD(state),
         FIELD(text));
 
+DEFINE_RECORD(NightFacts, night_facts,
+        FIELD(doctor_timer),
+        FIELD(notifies),
+        FIELD(undelivered),
+        FIELD(copies_wanted),
+        FIELD(verified_usec),
+        FIELD_RECORD(last_night, backup_description));
+
 DEFINE_RECORD(OwnerFacts, owner_facts,
         FIELD(path, .required = true),
         FIELD(uid, .absent = -1),
@@ -98,6 +106,7 @@ DEFINE_RECORD(HostFacts, host_facts,
         FIELD(backup.usec),
         FIELD(backup.proved),
         FIELD(backup.nightly),
+        FIELD_RECORD(nights, night_facts),
         FIELD(etcd_uid, .absent = -1, .empty = EMPTY_NULL),
         FIELD_LIST(data_owners, owner_facts, .empty = EMPTY_OMIT),
         FIELD(data_parent.uid, .absent = -1, .empty = EMPTY_OMIT),

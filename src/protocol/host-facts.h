@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "basic/record.h"
+#include "catalog.h"
 
 /* The certificates of one port of a member, as PEM. */
 typedef struct PortFacts {
@@ -41,6 +42,17 @@ typedef struct JobFacts {
         const char *job, *state, *text;
 } JobFacts;
 DECLARE_RECORD_PART(JobFacts, job_facts);
+
+/* How well the host does without a person. */
+typedef struct NightFacts {
+        bool doctor_timer; /* dhetcd-doctor.timer is enabled */
+        bool notifies;
+        unsigned undelivered; /* notifications whose delivery has failed */
+        unsigned copies_wanted;
+        uint64_t verified_usec;              /* of its newest verified backup; 0: it has none */
+        const BackupDescription *last_night; /* its newest verified nightly backup, or NULL */
+} NightFacts;
+DECLARE_RECORD_PART(NightFacts, night_facts);
 
 typedef struct OwnerFacts {
         const char *path; /* below the data directory */
@@ -128,6 +140,7 @@ typedef struct HostFacts {
                 bool proved;
                 bool nightly; /* dhetcd-backup.timer is enabled */
         } backup;
+        const NightFacts *nights; /* NULL from dhetcd 1.1 */
         int64_t etcd_uid;
         OwnerFacts *data_owners; /* one entry of each owner */
         size_t n_data_owners;

@@ -30,6 +30,8 @@ typedef enum MethodFlags {
 /* What dhetcdd does itself with a part of a file: NAME(s request, ay bytes) → (s answer, ay bytes). */
 /* clang-format off */
 #define HOST_FILE_METHODS(X)                                                                                           \
+        X(StoreCopy, store_copy, 0)                                                                                    \
+        X(FetchCopy, fetch_copy, 0)                                                                                    \
         X(DeliverBackup, deliver_backup, METHOD_LOCKED)
 /* clang-format on */
 
@@ -44,6 +46,9 @@ typedef enum MethodFlags {
         X(AdminUser, admin_user, METHOD_ADMIN | METHOD_TELLS_ADMIN)                                                    \
         X(TryConnect, try_connect, 0)                                                                                  \
         X(Survey, survey, 0)                                                                                           \
+        X(ListBackups, list_backups, METHOD_INSPECTS)                                                                  \
+        X(ManageBackups, manage_backups, 0)                                                                            \
+        X(TryLogins, try_logins, 0)                                                                                    \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(Settings, settings, 0)                                                                                       \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \

@@ -59,6 +59,17 @@ DEFINE_RECORD(SurveyRequest, survey_request,
         FIELD(package, .empty = EMPTY_OMIT),
         FIELD(cnf, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(ManageBackupsRequest, manage_backups_request,
+        FIELD(action, .required = true),
+        FIELD_RECORD(backup, stored_backup, .required = true),
+        FIELD(held));
+
+DEFINE_RECORD(StoreCopyRequest, store_copy_request,
+        FIELD(configuration));
+
+DEFINE_RECORD(FetchCopyRequest, fetch_copy_request,
+        FIELD(configuration));
+
 DEFINE_RECORD(SetTimerRequest, set_timer_request,
         FIELD(node),
         FIELD_RECORD(schedule, schedule));

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "basic/json-util.h"
+#include "catalog.h"
 #include "host-answers.h"
 #include "membership-record.h"
 #include "schedule.h"
@@ -211,6 +212,23 @@ typedef struct ManageUnitRequest {
         } alone;                              /* if set, the only member is told to elect itself */
 } ManageUnitRequest;
 
+/* ---- nightly backups; the call's job is the backup's ---- */
+
+typedef struct ManageBackupsRequest {
+        Pool *pool;
+        /* "expect" checks the room for a copy, "keep" checks the copy that has arrived and lists it, and "prune"
+         * removes the host's expired nightly backups. */
+        const char *action;
+        const StoredBackup *backup;
+        char *const *held; /* for "prune": the backups from before a fall of the keys */
+} ManageBackupsRequest;
+
+typedef struct StoreCopyRequest {
+        Pool *pool;
+        bool configuration; /* the file is configuration.tar, and not etcd.snapshot */
+} StoreCopyRequest;
+typedef StoreCopyRequest FetchCopyRequest;
+
 /* X(method, function). A method that is not listed has no arguments of its own. */
 #define HOST_CHANGE_REQUESTS(X)                                                                                        \
         X(Generate, generate)                                                                                          \
@@ -233,6 +251,9 @@ typedef struct ManageUnitRequest {
         X(ScriptOutput, script_output)                                                                                 \
         X(TryConnect, try_connect)                                                                                     \
         X(Survey, survey)                                                                                              \
+        X(ManageBackups, manage_backups)                                                                               \
+        X(StoreCopy, store_copy)                                                                                       \
+        X(FetchCopy, fetch_copy)                                                                                       \
         X(SetTimer, set_timer)                                                                                         \
         HOST_CHANGE_REQUESTS(X)
 

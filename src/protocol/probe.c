@@ -5,6 +5,7 @@
 /* clang-format off */
 DEFINE_RECORD(ProbeRequest, probe_request,
         FIELD(doctor, .empty = EMPTY_OMIT),
+        FIELD(backups, .empty = EMPTY_OMIT),
         FIELD(resolve),
         FIELD(member, .empty = EMPTY_OMIT),
         FIELD(kind),
@@ -26,8 +27,26 @@ DEFINE_RECORD(NewestBackup, newest_backup,
         FIELD(usec),
         FIELD(verified));
 
+DEFINE_RECORD(DatabaseSize, database_size,
+        FIELD(member, .required = true),
+        FIELD(bytes),
+        FIELD(quota));
+
+DEFINE_RECORD(CertificateEnd, certificate_end,
+        FIELD(host, .required = true),
+        FIELD(name, .required = true),
+        FIELD(usec));
+
+DEFINE_RECORD(DoctorFigures, doctor_figures,
+        FIELD_LIST(databases, database_size),
+        FIELD_LIST(certificates, certificate_end),
+        FIELD(silent_hosts),
+        FIELD(job_runs),
+        FIELD(timers));
+
 DEFINE_RECORD(DoctorAnswer, doctor_answer,
         FIELD_LIST(findings, finding_record, .required = true),
+        FIELD_RECORD(figures, doctor_figures),
         FIELD_RECORD(backup, newest_backup, .empty = EMPTY_NULL),
         FIELD_RECORD(cluster, cluster_status, .empty = EMPTY_NULL));
 

@@ -12,6 +12,7 @@
 typedef struct ProbeRequest {
         Pool *pool;
         bool doctor;
+        bool backups; /* the answer is a Catalog */
 
         const char *resolve; /* the name of a node */
         bool member;         /* it may be a member's name */
@@ -48,12 +49,37 @@ typedef struct NewestBackup {
 } NewestBackup;
 DECLARE_RECORD_PART(NewestBackup, newest_backup);
 
+typedef struct DatabaseSize {
+        const char *member;
+        uint64_t bytes, quota; /* the second is 0 if there is none, or the member does not tell */
+} DatabaseSize;
+DECLARE_RECORD_PART(DatabaseSize, database_size);
+
+typedef struct CertificateEnd {
+        const char *host, *name;
+        int64_t usec;
+} CertificateEnd;
+DECLARE_RECORD_PART(CertificateEnd, certificate_end);
+
+/* What a monitor needs beside the findings. */
+typedef struct DoctorFigures {
+        DatabaseSize *databases;
+        size_t n_databases;
+        CertificateEnd *certificates;
+        size_t n_certificates;
+        char *const *silent_hosts;
+        bool job_runs; /* so findings may be passing ones */
+        bool timers;   /* a host has the timer of the backup or of the doctor enabled */
+} DoctorFigures;
+DECLARE_RECORD_PART(DoctorFigures, doctor_figures);
+
 typedef struct DoctorAnswer {
         Pool *pool;
         FindingRecord *findings;
         size_t n_findings;
         const NewestBackup *backup;   /* NULL: no host has one */
         const ClusterStatus *cluster; /* NULL: no member is known */
+        const DoctorFigures *figures; /* NULL from dhetcdd 1.1 */
 } DoctorAnswer;
 DECLARE_RECORD(DoctorAnswer, doctor_answer);
 

@@ -11,6 +11,7 @@ DEFINE_RECORD(ClientLogin, client_login,
 DEFINE_RECORD(ProofRequest, proof_request,
         FIELD(name, .required = true),
         FIELD(sha256),
+        FIELD(file, .required = true),
         FIELD(etcd, .required = true),
         FIELD(scratch, .required = true),
         FIELD_LIST(logins, client_login));
@@ -21,6 +22,7 @@ DEFINE_RECORD(ProofResult, proof_result,
         FIELD(sha256),
         FIELD(logins),
         FIELD(revision, .empty = EMPTY_OMIT),
+        FIELD(keys),
         FIELD(alarms));
 /* clang-format on */
 

@@ -22,6 +22,7 @@ ClientLogin client_login_of(const json_t *folders, const char *folder);
 typedef struct ProofRequest {
         Pool *pool;
         const char *name, *sha256; /* of the backup; the digest may be NULL */
+        const char *file;          /* etcd's data, which only root can change */
         const char *etcd;          /* the program */
         const char *scratch;       /* a directory */
         ClientLogin *logins;
@@ -36,6 +37,7 @@ typedef struct ProofResult {
         const char *sha256;
         const json_t *logins; /* for each of the request's, whether it works */
         int64_t revision;     /* 0: no login could read the data */
+        int64_t keys;
         const char *alarms;
 } ProofResult;
 DECLARE_RECORD(ProofResult, proof_result);

@@ -6,6 +6,7 @@ remote_sources = files(
   'host-connection.c',
   'host-transfer.c',
   'known-hosts.c',
+  'manager-call.c',
   'ssh-command.c',
 )
 remote_needs = [systemd, protocol]

@@ -8,6 +8,7 @@ systemd_sources = files(
   'journal.c',
   'polkit.c',
   'stopped-member.c',
+  'textfile.c',
   'transient-unit.c',
   'unit-dependents.c',
   'unit-failure.c',
@@ -17,5 +18,5 @@ systemd_sources = files(
 )
 systemd_needs = [basic]
 systemd = declare_dependency(
-  link_with : static_library('systemd', systemd_sources, c_args : bus_args, dependencies : systemd_needs),
+  link_with : static_library('systemd', systemd_sources, c_args : bus_args + path_args, dependencies : systemd_needs),
   dependencies : systemd_needs)

@@ -251,6 +251,10 @@ static int read_data(EtcdClient *c, ProofResult *result, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = etcd_count_keys(c, CLIENT_URL, READ_TIMEOUT, &result->keys, reterr);
+        if (r < 0)
+                return r;
+
         result->revision = status.revision;
         result->alarms = pool_strdup(&result->pool, alarms);
         if (alarms && !result->alarms)
@@ -283,54 +287,23 @@ static int try_logins(Proof *p, ProofResult *result, char **reterr) {
 
 /* ---- all of it ---- */
 
-/* A file that another account can change is read once, and so is a part of an archive. */
-static bool needs_copy(const Backup *b) {
-        struct stat st;
-
-        return b->offset > 0 || fstat(b->fd, &st) < 0 || st.st_uid != 0 || (st.st_mode & 0422) != 0400;
-}
-
-static int replace_by_copy(Backup **b, char **reterr) {
-        _cleanup_close_ int fd = -EBADF;
-        Backup *copy;
-        int r;
-
-        r = lseek((*b)->fd, (off_t) (*b)->offset, SEEK_SET) < 0 ? -errno : 0;
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be read: %s", (*b)->path, strerror(-r));
-        r = copy_file_durable((*b)->fd, (size_t) (*b)->bytes, "./" BACKUP_SNAPSHOT, 0600);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be copied: %s", (*b)->path, strerror(-r));
-
-        fd = open(BACKUP_SNAPSHOT, O_RDONLY | O_CLOEXEC);
-        if (fd < 0)
-                return -errno;
-        r = backup_open_fd(fd, (*b)->path, &copy, reterr);
-        if (r < 0)
-                return r;
-
-        backup_free(*b);
-        *b = copy;
-        return 0;
-}
-
 static int prove(Proof *p, ProofResult *result, char **reterr) {
         _cleanup_(backup_freep) Backup *b = NULL;
-        bool copied;
+        _cleanup_close_ int fd = -EBADF;
         int r;
 
         r = check_network(reterr);
         if (r < 0)
                 return r;
-        r = backup_open_fd(STDIN_FILENO, p->request.name, &b, reterr);
+        /* The unit opens the file itself: SELinux lets systemd open files in few folders only. */
+        fd = open(p->request.file, O_RDONLY | O_CLOEXEC);
+        if (fd < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", p->request.file, strerror(errno));
+        r = backup_open_fd(fd, p->request.name, &b, reterr);
         if (r < 0)
                 return r;
 
-        copied = needs_copy(b);
-        r = enter_scratch(p, copied ? 2 * b->bytes : b->bytes, reterr);
-        if (r < 0)
-                return r;
-        r = copied ? replace_by_copy(&b, reterr) : 0;
+        r = enter_scratch(p, b->bytes, reterr);
         if (r < 0)
                 return r;
         r = backup_check(b, p->request.sha256, reterr);
@@ -340,7 +313,7 @@ static int prove(Proof *p, ProofResult *result, char **reterr) {
         if (!result->sha256)
                 return -ENOMEM;
 
-        r = restore_data(p, copied ? BACKUP_SNAPSHOT : "/proc/self/fd/0", b->has_checksum, reterr);
+        r = restore_data(p, p->request.file, b->has_checksum, reterr);
         if (r < 0)
                 return r;
         r = start_etcd(p, reterr);

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "basic/fs.h"
+#include "basic/string-util.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
 #include "test-util.h"
@@ -104,34 +105,68 @@ static void test_export(void **state) {
         assert_int_equal(open_and_check("export.tar", "truncated"), -EBADMSG);
 }
 
-static void test_newest(void **state) {
-        StoredBackup found;
+static void test_damage_anywhere(void **state) {
+        const BackupManifest *manifest = &(BackupManifest){ .sha256 = sha256, .sums = true };
+        _cleanup_close_ int fd = open("export.tar", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+        _cleanup_(backup_freep) Backup *kept = NULL, *exported = NULL;
+        uint8_t byte;
 
-        backup_store_newest(dir, false, &found);
-        assert_int_equal(found.usec, 0);
+        save("./" BACKUP_SNAPSHOT, snapshot, sizeof(snapshot));
+        assert_return_code(mkdir_durable("./files/etc", 0700), 0);
+        save("./files/etc/zürich\n.yaml", "name: a\n", 8);
+        assert_int_equal(backup_write_configuration("./" BACKUP_CONFIGURATION, manifest, "package", 7, "files", NULL),
+                         0);
+        assert_int_equal(backup_open(BACKUP_SNAPSHOT, &kept, NULL), 0);
+        assert_int_equal(backup_export(kept, fd, NULL), 0);
+        assert_int_equal(backup_open("export.tar", &exported, NULL), 0);
 
-        assert_return_code(mkdir_durable("./0000000a", 0700), 0);
-        assert_return_code(mkdir_durable("./0000000b", 0700), 0);
-        save("./0000000a/" BACKUP_SNAPSHOT, "a", 1);
-        save("./0000000b/" BACKUP_SNAPSHOT, "b", 1);
-        assert_return_code(utimensat(AT_FDCWD, "0000000a/" BACKUP_SNAPSHOT, (struct timespec[]){ { 5 }, { 5 } }, 0),
+        for (uint64_t at = 0; pread(fd, &byte, 1, (off_t) at) == 1; at += at - exported->offset < DATABASE ? PAGE : 1) {
+                assert_int_equal(pwrite(fd, &(uint8_t){ byte ^ 1 }, 1, (off_t) at), 1);
+                if (open_and_check("export.tar", "export.tar") >= 0)
+                        fail_msg("damage at byte %u passes", (unsigned) at);
+                assert_int_equal(pwrite(fd, &byte, 1, (off_t) at), 1);
+        }
+        assert_int_equal(open_and_check("export.tar", "?"), 0);
+}
+
+static void save_as_1_1(const char *job, const char *kind, time_t seconds, const char *mark) {
+        _cleanup_free_ char *folder = format("%s/jobs/%s", dir, job),
+                            *record = format("{\"job\":\"%s\",\"kind\":\"%s\",\"nodes\":[]}", job, kind);
+
+        assert_return_code(mkdir_durable(folder, 0700), 0);
+        assert_return_code(chdir(folder), errno);
+        save("./job.json", record, strlen(record));
+        save("./" BACKUP_SNAPSHOT, "a", 1);
+        assert_return_code(utimensat(AT_FDCWD, BACKUP_SNAPSHOT, (struct timespec[]){ { seconds }, { seconds } }, 0),
                            errno);
-        assert_int_equal(backup_store_mark(dir, "0000000a", true), 0);
+        if (mark)
+                save(mark, "", 0);
+}
 
-        backup_store_newest(dir, false, &found);
-        assert_string_equal(found.job, "0000000b");
-        backup_store_newest(dir, true, &found);
-        assert_string_equal(found.job, "0000000a");
+static void test_newest(void **state) {
+        _cleanup_(stored_backups_done) StoredBackups none = {}, all = {};
+        const BackupStore store = { dir };
 
-        assert_int_equal(backup_store_mark(dir, "0000000b", false), 0);
-        backup_store_newest(dir, false, &found);
-        assert_int_equal(found.usec, 5 * USEC_PER_SEC);
+        assert_int_equal(backup_store_list(&store, &none), 0);
+        assert_null(stored_backups_newest(&none, backup_is_good));
+
+        save_as_1_1("0000000a", "backup", 5, "./backup-proved");
+        save_as_1_1("0000000b", "add", 6, NULL);
+        save_as_1_1("0000000c", "backup", 7, "./backup-damaged");
+        save_as_1_1("0000000d", "restore", 8, "./backup-proved");
+        assert_int_equal(backup_store_list(&store, &all), 0);
+        assert_int_equal(all.n_items, 4);
+        assert_string_equal(stored_backups_newest(&all, backup_is_good)->about.job, "0000000b");
+        assert_int_equal(stored_backups_newest(&all, backup_is_verified)->about.usec, 5 * USEC_PER_SEC);
+        assert_true(backup_store_is_last_verified(&store, "0000000a"));
+        assert_false(backup_store_is_last_verified(&store, "0000000d"));
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(test_plain, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_export, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_damage_anywhere, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_newest, setup, teardown),
         };
 

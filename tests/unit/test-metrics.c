@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 #include "dhetcdd/metrics.h"
 #include "kinds/kinds.h"
+#include "systemd/textfile.h"
 
 static char dir[] = "/tmp/dhetcd-test-metrics-XXXXXX";
 
@@ -43,7 +44,7 @@ static void assert_has(const char *text, const char *line) {
 
 static void test_no_jobs(void **state) {
         JobQueue q = {};
-        _cleanup_free_ char *text = metrics_format(&q, dir);
+        _cleanup_free_ char *text = metrics_format(&q, dir, &(BackupStore){ dir });
 
         assert_has(text, "dhetcd_jobs{state=\"stuck\"} 0");
         assert_null(strstr(text, "dhetcd_last_job"));
@@ -60,7 +61,7 @@ static void test_the_last_job(void **state) {
         add(&q, nodes, JOB_QUEUED, 120, 0);
         log_types(last, (const char *const[]){ "begin", "intent", "done", "commit", "undo", "undo-failed", NULL });
 
-        text = metrics_format(&q, dir);
+        text = metrics_format(&q, dir, &(BackupStore){ dir });
         info = format("dhetcd_last_job_info{job=\"%s\",kind=\"add\",state=\"rolled-back\"} 1", last->id);
         assert_has(text, info);
         assert_has(text, "dhetcd_jobs{state=\"queued\"} 1");
@@ -80,32 +81,29 @@ static void test_last_backup(void **state) {
 
         add(&q, nodes, JOB_SUCCEEDED, 500, 510);
         add(&q, nodes, JOB_REFUSED, 300, 310)->kind = job_kind_from_string("backup");
-        without = metrics_format(&q, dir);
+        without = metrics_format(&q, dir, &(BackupStore){ dir });
         assert_has(without, "dhetcd_last_backup_timestamp_seconds 0.000");
 
         add(&q, nodes, JOB_SUCCEEDED, 200, 210)->kind = job_kind_from_string("backup");
         add(&q, nodes, JOB_SUCCEEDED, 100, 110)->kind = job_kind_from_string("backup");
-        with = metrics_format(&q, dir);
+        with = metrics_format(&q, dir, &(BackupStore){ dir });
         assert_has(with, "dhetcd_last_backup_timestamp_seconds 210.000");
 }
 
 static void test_file(void **state) {
-        _cleanup_free_ char *file = format("%s/" METRICS_FILE, dir), *none = format("%s/none", dir), *why = NULL;
-        _cleanup_free_ char *text = NULL, *expected = NULL;
-        JobQueue q = {};
+        _cleanup_free_ char *file = format("%s/" METRICS_FILE, dir), *none = format("%s/none", dir);
+        _cleanup_free_ char *text = NULL, *expected = metrics_format(&(JobQueue){}, dir, &(BackupStore){ dir });
         struct stat st;
 
-        assert_int_equal(metrics_write("", &q, dir, &why), 0);
-        assert_int_equal(metrics_write(none, &q, dir, &why), 0);
+        textfile_publish(NULL, "", METRICS_FILE, expected);
+        textfile_publish(NULL, none, METRICS_FILE, expected);
         assert_int_equal(path_exists(none), 0);
-        assert_int_equal(metrics_write(dir, &q, dir, &why), 0);
-        assert_int_equal(metrics_write(dir, &q, dir, &why), 0);
+        textfile_publish(NULL, dir, METRICS_FILE, expected);
+        textfile_publish(NULL, dir, METRICS_FILE, expected);
         assert_int_equal(stat(file, &st), 0);
         assert_int_equal(st.st_mode & 0777, 0644);
         assert_int_equal(read_file(file, 65536, false, &text, NULL), 0);
-        expected = metrics_format(&q, dir);
         assert_string_equal(text, expected);
-        assert_null(why);
 }
 
 static int setup(void **state) {

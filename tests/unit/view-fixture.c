@@ -148,6 +148,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
                            (uint32_t) json_get_integer(admin, "gid", 0) },
                 .admin_error = copy_or_null(json_get_string(entry, "admin_error")),
         };
+        strcpy(h->cannot_reach, json_get_string(entry, "cannot_reach") ?: "");
         snprintf(h->address, sizeof(h->address), "%s", json_get_string(entry, "address") ?: "");
 
         /* An answer that is invalid counts as none. */

@@ -7,12 +7,14 @@
 #include <sys/stat.h>
 
 #include "backup-verbs.h"
+#include "basic/config.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "disk/backup/backup-file.h"
+#include "disk/backup/backup-store.h"
 #include "protocol/job-kind.h"
 
 static bool to_stdout(void) {
@@ -33,6 +35,7 @@ static int make_backup(char **ret_job) {
         r = sd_bus_message_append_basic(call, 's', "backup");
         if (r < 0)
                 return client_fail(r);
+        request_set("reason", json_string(BACKUP_EXPORT));
         r = client_append_request(call, NULL, 0);
         if (r < 0)
                 return client_fail(r);
@@ -100,25 +103,31 @@ static int write_to_file(const Backup *b, char **reterr) {
 }
 
 static int export_job(const char *job, char **reterr) {
-        _cleanup_free_ char *path = format("%s/%s/" BACKUP_SNAPSHOT, DHETCD_JOBS_DIR, job);
+        _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(backup_freep) Backup *b = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        StoredBackup stored;
         int r;
 
-        if (!path)
-                return -ENOMEM;
-        if (path_exists(path) <= 0)
-                return fail(reterr, -ENOENT,
-                            "job %s has no backup on this host, and a backup stays on the host that made it; see: "
-                            "dhetcd backup --list",
+        r = config_load_lenient(NULL, &config);
+        if (r < 0)
+                return r;
+
+        r = backup_store_find(BACKUP_STORE(config), job, &pool, &stored);
+        if (r < 0)
+                return fail(reterr, r,
+                            "job %s has no backup on this host. Export it on a host that has a copy; see: dhetcd "
+                            "backup --list",
                             job);
-        r = backup_open(path, &b, reterr);
+
+        r = backup_open(stored.path, &b, reterr);
         if (r < 0)
                 return r;
         if (!b->has_manifest)
                 return fail(
                         reterr, -ENODATA,
                         "the backup of job %s has only etcd's data. Copy %s, or omit the job to export a new backup",
-                        job, path);
+                        job, stored.path);
         r = backup_check(b, NULL, reterr);
         if (r < 0)
                 return r;

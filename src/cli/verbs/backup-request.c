@@ -1,12 +1,98 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
 #include "backup-verbs.h"
+#include "basic/config.h"
+#include "basic/error.h"
+#include "basic/fs.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "disk/backup/backup-store.h"
+#include "disk/backup/scratch-file.h"
 #include "protocol/job-kind.h"
+
+/* A job cannot read this command's input, so that is kept in a file until the command ends. */
+static ScratchFile spooled;
+
+static void remove_spooled(void) {
+        scratch_file_done(&spooled);
+}
+
+static bool is_stream(const char *name) {
+        struct stat st;
+
+        return streq(name, "-") || (!args.host && stat(name, &st) >= 0 && S_ISFIFO(st.st_mode));
+}
+
+static int spool_stream(const char *name, char **reterr) {
+        _cleanup_close_ int fd = streq(name, "-") ? dup(STDIN_FILENO) : open(name, O_RDONLY | O_CLOEXEC);
+        _cleanup_(config_freep) Config *config = NULL;
+        int r;
+
+        if (fd < 0)
+                return -errno;
+        if (isatty(fd))
+                return fail(reterr, -EINVAL, "standard input is a terminal");
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = mkdir_durable(BACKUPS_DIR, 0700);
+        if (r < 0)
+                return r;
+
+        (void) atexit(remove_spooled);
+        r = scratch_file_open(BACKUP_HOME(config), &spooled, reterr);
+        if (r < 0)
+                return r;
+
+        for (bool empty = true;; empty = false) {
+                char block[64 * 1024];
+                ssize_t n = read(fd, block, sizeof(block));
+
+                if (n < 0)
+                        return -errno;
+                if (n == 0 && empty)
+                        return fail(reterr, -ENODATA, "the input is empty");
+                if (n == 0)
+                        return 0;
+                r = scratch_file_append(&spooled, block, (size_t) n, reterr);
+                if (r < 0)
+                        return r;
+        }
+}
+
+static int request_stream(const char *name) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        if (args.host || !args.block) {
+                fprintf(stderr, "dhetcd: A backup cannot be read from a pipe with -H or --no-block\n");
+                return EXIT_USAGE;
+        }
+        if (geteuid() != 0) {
+                fprintf(stderr, "dhetcd: Only root may read a backup from a pipe\n");
+                return EXIT_FAILED;
+        }
+
+        r = spool_stream(name, &why);
+        if (r < 0) {
+                fprintf(stderr, "dhetcd: The backup cannot be read: %s\n", error_text(why, r));
+                return EXIT_FAILED;
+        }
+
+        request_set("from-snapshot", json_string(spooled.path));
+        return json_object_get(args.options, "from-snapshot") ? EXIT_DONE : client_fail(-EILSEQ);
+}
 
 int request_backup(const char *name) {
         _cleanup_free_ char *real = NULL;
+
+        if (is_stream(name))
+                return request_stream(name);
 
         if (!job_id_is_valid(name) && (!args.host || *name != '/')) {
                 if (args.host) {

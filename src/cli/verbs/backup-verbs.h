@@ -3,6 +3,8 @@
 
 /* Each reports its failures, and returns an exit code. */
 
+#include <systemd/sd-bus.h>
+
 /* Puts a job's ID or a file into the request, as the backup that the job is about. */
 int request_backup(const char *name);
 
@@ -11,3 +13,6 @@ int request_backup_and_job(const char *verb, char **words);
 
 /* backup-export.c: dhetcd backup --export=FILE [JOB] */
 int backup_export_verb(const char *job);
+
+/* backup-list.c: dhetcd backup --list */
+int backup_list_verb(sd_bus *bus);

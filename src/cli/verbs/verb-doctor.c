@@ -4,12 +4,18 @@
 
 #include <inttypes.h>
 
+#include "basic/error.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "cli/waiting.h"
+#include "disk/outbox.h"
 #include "protocol/probe.h"
+#include "systemd/unit-run.h"
+
+#define DELIVERY_TIMEOUT (600 * USEC_PER_SEC)
 
 static const Column columns[] = {
         { "SEVERITY", "severity" },
@@ -146,11 +152,75 @@ static int fix(sd_bus *bus, const DoctorAnswer *before) {
         return show_findings(&after, json);
 }
 
+/* The message takes the way of every other one. */
+static int send_test_message(char **reterr) {
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        int r;
+
+        if (geteuid() != 0)
+                return fail(reterr, -EPERM, "only root may send one");
+
+        r = sd_event_new(&event);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_open_system(&bus);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
+        if (r < 0)
+                return r;
+
+        r = outbox_put(&(Notification){ .event = "test", .text = "This is a test message of dhetcd\n" }, reterr);
+        if (r < 0)
+                return r;
+
+        if (r == 0)
+                return fail(reterr, -EDESTADDRREQ, NOTIFY_CONF " sets neither MAIL_TO= nor WEBHOOK=");
+
+        r = unit_run_verb(bus, "StartUnit", OUTBOX_UNIT, DELIVERY_TIMEOUT, reterr);
+        if (r < 0) {
+                (void) (outbox_withdraw("test", NULL) < 0);
+                return r;
+        }
+        return outbox_withdraw("test", reterr);
+}
+
+static int test_notification(void) {
+        _cleanup_free_ char *why = NULL;
+        Waiting *waiting;
+        int r;
+
+        if (args.host || args.fix) {
+                fprintf(stderr, "dhetcd: --test-notification cannot be used with -H or --fix\n");
+                return EXIT_USAGE;
+        }
+
+        waiting = waiting_begin("Sending a test message");
+        r = send_test_message(&why);
+        waiting_end(waiting);
+        if (r < 0) {
+                fputs("dhetcd: The test message was not sent: ", stderr);
+                print_clean(stderr, error_text(why, r));
+                fputc('\n', stderr);
+                return EXIT_FAILED;
+        }
+        if (args.json != JSON_OFF)
+                return print_json_string("event", "test");
+        puts("The test message was handed over for every recipient in " NOTIFY_CONF ". Check that it arrives.");
+        return EXIT_DONE;
+}
+
 int verb_doctor(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
         json_t *json;
         int k;
+
+        if (args.test_notification)
+                return test_notification();
 
         password_agent_open();
         k = client_open(&bus);
@@ -168,5 +238,7 @@ int verb_doctor(int argc, char **argv) {
         pager_open();
         if (json_object_get(json, "backup")) /* dhetcdd 1.0.0 does not look for backups */
                 print_backup_age(answer.backup);
+        if (answer.figures && !answer.figures->timers && args.json == JSON_OFF && args.legend)
+                puts("No timer makes backups or runs the doctor; see: man dhetcd-monitor");
         return show_findings(&answer, json);
 }

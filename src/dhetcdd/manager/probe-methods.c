@@ -8,7 +8,8 @@
 #include "reply.h"
 
 int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        ProbeRequest request = { .doctor = streq(sd_bus_message_get_member(message), "Examine") };
+        const char *method = sd_bus_message_get_member(message);
+        ProbeRequest request = { .doctor = streq(method, "Examine"), .backups = streq(method, "ListBackups") };
         Manager *m = userdata;
         int r;
 

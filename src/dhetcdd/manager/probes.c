@@ -13,7 +13,7 @@
 #include "units.h"
 
 #define PROBES_MAX 4U
-#define ANSWER_SIZE_MAX ((size_t) 1024 * 1024)
+#define ANSWER_SIZE_MAX ((size_t) 16 * 1024 * 1024)
 #define START_USEC (20 * USEC_PER_SEC)
 
 struct Probe {

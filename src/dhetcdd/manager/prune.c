@@ -4,11 +4,18 @@
 
 #include "basic/error.h"
 #include "basic/event.h"
+#include "disk/backup/backup-store.h"
 
 #define PRUNED_AT_ONCE 16U /* jobs; then calls are answered, and the watchdog is fed */
 
+static void stop_sparing(Job **j) {
+        if (*j)
+                (*j)->kept = false;
+}
+
 bool prune_jobs(JobStore *s) {
         _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(stop_sparing) Job *spared = NULL; /* the next verification may release it */
         Job *j;
 
         if (config_load(NULL, &config, NULL, NULL) < 0)
@@ -28,6 +35,11 @@ bool prune_jobs(JobStore *s) {
                         log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },
                                   "Job %s is not pruned, because one of its records cannot be read: %s", j->id,
                                   error_text(why, r));
+                        j->kept = true;
+                        continue;
+                }
+                if (backup_store_is_last_verified(BACKUP_STORE(config), j->id)) {
+                        spared = j;
                         j->kept = true;
                         continue;
                 }

@@ -8,6 +8,7 @@
 #include "basic/names.h"
 #include "dhetcdd/metrics.h"
 #include "dhetcdd/v0/v0-records.h"
+#include "systemd/textfile.h"
 
 #define AGAIN_USEC (2 * USEC_PER_SEC)
 
@@ -21,17 +22,17 @@ static void emit_running_job(JobStore *s) {
 }
 
 /* For a collector of metrics: it is no reason to fail. */
-static void update_metrics(const JobStore *s) {
+static void update_metrics(const JobStore *s, const Job *changed) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *error = NULL;
-        int r;
+        _cleanup_free_ char *text = NULL;
 
-        if (config_load(NULL, &config, NULL, NULL) < 0 || !config->textfile_directory)
+        if (config_load_lenient(NULL, &config) < 0 || !textfile_has_collector(config->textfile_directory))
                 return;
-        r = metrics_write(config->textfile_directory, &s->queue, s->dir, &error);
-        if (r < 0)
-                log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .error = r },
-                          "The metrics could not be written: %s", error_text(error, r));
+
+        text = metrics_format(&s->queue, s->dir, BACKUP_STORE(config));
+        textfile_publish(s->bus, config->textfile_directory, METRICS_FILE, text);
+        if (changed->kind->is_backup && !job_state_is_open(changed->state))
+                textfile_publish_backup_result(s->bus, config->textfile_directory, changed->state == JOB_SUCCEEDED);
 }
 
 static int on_again(sd_event_source *source, uint64_t usec, void *userdata);
@@ -82,7 +83,7 @@ void store_show_job(JobStore *s, Job *j, const char *text) {
 
 void store_report_job(JobStore *s, const Job *j) {
         store_emit_job_changed(s, j);
-        update_metrics(s);
+        update_metrics(s, j);
 }
 
 void store_wake(JobStore *s) {
@@ -122,6 +123,7 @@ int store_load(JobStore *s) {
         r = mkdir_durable(s->dir, 0700);
         if (r < 0)
                 return r;
+        (void) (mkdir_durable(BACKUPS_DIR, 0700) < 0); /* a probe cannot create it */
         d = opendir(s->dir);
         if (!d)
                 return -errno;

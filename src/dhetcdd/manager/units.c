@@ -7,8 +7,9 @@
 #include "basic/config.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "systemd/unit-io.h"
+#include "disk/backup/backup-store.h"
 #include "systemd/transient-unit.h"
+#include "systemd/unit-io.h"
 
 #define STOP_TIMEOUT_USEC (20 * 60 * USEC_PER_SEC) /* a whole rollback, with restarts of members, fits into it */
 
@@ -88,12 +89,20 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
 }
 
 int probe_unit_message(sd_bus *bus, const char *id, const char *request, const char *output, sd_bus_message **ret) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_free_ char *scratch = NULL;
+
+        /* The plan of a restore unpacks or fetches its backup there. */
+        if (config_load(NULL, &config, NULL, NULL) >= 0)
+                scratch = format("-%s", BACKUP_HOME(config));
+
         const TransientUnit u = {
                 .description = "Checking the etcd cluster",
                 .type = "oneshot",
                 .argv = (const char *const[]){ worker, "probe", request, NULL },
                 .start_timeout = PROBE_USEC,
                 .output = output,
+                .writable = (char *[]){ scratch, NULL },
         };
 
         return worker_message(bus, "probe", id, u, ret);

@@ -18,9 +18,11 @@
 #define MANIFEST TOP "backup.json"
 #define PACKAGE TOP "dh_etcd_config.tgz"
 #define FILES TOP "files"
+#define SUMS TOP "SHA256SUMS"
 #define SNAPSHOT TOP BACKUP_SNAPSHOT
 
 #define MANIFEST_SIZE_MAX (2U * 1024U * 1024U)
+#define SUMS_SIZE_MAX (16U * 1024U * 1024U)
 #define ENTRIES_MAX 50000U
 #define BLOCK (64U * 1024U)
 #define SECTOR 512U
@@ -54,7 +56,8 @@ DEFINE_RECORD(BackupManifest, backup_manifest,
         FIELD(etcd_cluster_id),
         FIELD_LIST(members, backup_member),
         FIELD(clients),
-        FIELD(settings));
+        FIELD(settings),
+        FIELD(sums));
 /* clang-format on */
 
 Backup *backup_free(Backup *b) {
@@ -62,6 +65,7 @@ Backup *backup_free(Backup *b) {
                 return NULL;
 
         closep(&b->fd);
+        scratch_file_done(&b->scratch);
         if (b->package)
                 explicit_bzero(b->package, b->package_size);
         free(b->package);
@@ -82,6 +86,34 @@ static int fail_archive(Archive *a, const char *what, char **reterr) {
                     error == EBADMSG ? SHORT(archive_error_string(a) ?: "invalid archive") : strerror(error));
 }
 
+/* ARCHIVE_RETRY, which a damaged header causes, lies between these two. */
+static bool is_success(int result) {
+        return result == ARCHIVE_OK || result == ARCHIVE_WARN;
+}
+
+/* Adds a line of SHA256SUMS, for the file whose data is at that place in the archive. */
+static int add_sum(char ***sums, int fd, const char *name, uint64_t at, uint64_t size) {
+        off_t position = lseek(fd, 0, SEEK_CUR);
+        _cleanup_free_ char *line = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        ssize_t n;
+
+        if (position < 0 || lseek(fd, (off_t) at, SEEK_SET) < 0)
+                return -errno;
+        n = digest_next(fd, (size_t) size, digest);
+        if (n < 0)
+                return (int) n;
+        if (lseek(fd, position, SEEK_SET) < 0)
+                return -errno;
+
+        line = format("%s  %s", digest, name);
+        if (!line)
+                return -ENOMEM;
+        for (char *p = line; (p = strchr(p, '\n'));)
+                *p = '?';
+        return strv_append(sums, line);
+}
+
 /* ---- reading ---- */
 
 static int open_reader(int fd, const char *name, Archive **ret, char **reterr) {
@@ -94,7 +126,7 @@ static int open_reader(int fd, const char *name, Archive **ret, char **reterr) {
         if (archive_read_support_format_tar(a) != ARCHIVE_OK || archive_read_open_fd(a, fd, BLOCK) != ARCHIVE_OK)
                 return fail(reterr, -EBADMSG,
                             "%s is neither a snapshot of etcd nor an archive of \"dhetcd backup --export\". If it was "
-                            "compressed or encrypted, undo that first",
+                            "encrypted, decrypt it first",
                             name);
 
         *ret = TAKE_PTR(a);
@@ -145,50 +177,139 @@ static int read_manifest(Archive *a, Entry *e, Backup *b, char **reterr) {
         return 0;
 }
 
-/* Reads the manifest and the package. With `with_data`, etcd's data is located too. */
-static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
-        _cleanup_(archive_freep) Archive *a = NULL;
+typedef struct ArchiveContents {
+        char **sums;    /* of the files that were read */
+        char *recorded; /* the text of SHA256SUMS */
+        uint64_t end;   /* of the last entry's data */
+} ArchiveContents;
+
+static void archive_contents_done(ArchiveContents *c) {
+        strv_free(c->sums);
+        free(c->recorded);
+}
+
+static uint64_t whole_sectors(uint64_t bytes) {
+        return (bytes + SECTOR - 1) / SECTOR * SECTOR;
+}
+
+static int check_padding(int fd, const Backup *b, uint64_t from, uint64_t until, char **reterr) {
+        static const char zeros[SECTOR];
+
+        while (from < until) {
+                char data[SECTOR];
+                ssize_t n = pread(fd, data, until - from < SECTOR ? (size_t) (until - from) : SECTOR, (off_t) from);
+
+                if (n <= 0)
+                        return fail(reterr, -EBADMSG, "%s is damaged: it is truncated", b->path);
+                if (memcmp(data, zeros, (size_t) n) != 0)
+                        return fail(reterr, -EBADMSG, "%s is damaged: it has stray data after byte %" PRIu64, b->path,
+                                    from);
+                from += (uint64_t) n;
+        }
+        return 0;
+}
+
+static int check_sums(const Backup *b, ArchiveContents *c, char **reterr) {
+        char *rest = NULL;
+
+        if (!c->recorded && b->manifest.sums)
+                return fail(reterr, -EBADMSG, "%s is damaged: it lacks " SUMS, b->path);
+        if (!c->recorded)
+                return 0;
+
+        for (char *line = strtok_r(c->recorded, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+                if (!strv_contains(c->sums, line))
+                        return fail(reterr, -EBADMSG, "%s is damaged: %s is missing, or does not match its checksum",
+                                    b->path, SHORT(strstr(line, TOP) ?: SUMS));
+        return 0;
+}
+
+static int read_archived_file(Archive *a, Entry *e, int fd, Backup *b, bool with_data, ArchiveContents *c,
+                              char **reterr) {
+        uint64_t at = (uint64_t) archive_filter_bytes(a, 0), size = (uint64_t) archive_entry_size(e);
+        const char *path = archive_entry_pathname(e) ?: "";
+        size_t length;
         int r;
 
+        if (streq(path, SNAPSHOT) && with_data && size > 0) {
+                b->offset = at;
+                b->bytes = size;
+                return 0;
+        }
+        if (streq(path, SUMS) && !c->recorded) {
+                if (read_entry(a, e, SUMS_SIZE_MAX, &c->recorded, &length) < 0 || strlen(c->recorded) != length)
+                        return fail(reterr, -EBADMSG, "%s is damaged: its checksums cannot be read", b->path);
+                return 0;
+        }
+
+        r = add_sum(&c->sums, fd, path, at, size);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be read: %s", b->path, strerror(-r));
+
+        if (streq(path, MANIFEST) && !b->has_manifest)
+                return read_manifest(a, e, b, reterr);
+        if (streq(path, PACKAGE) && !b->package) {
+                r = read_entry(a, e, PACKAGE_SIZE_MAX, &b->package, &b->package_size);
+                if (r < 0)
+                        return fail(reterr, r, "%s is damaged: its package cannot be read", b->path);
+        }
+        return 0;
+}
+
+/* Reads the manifest and the package, and checks all but etcd's data. With `with_data`, that is located too. */
+static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
+        _cleanup_(archive_contents_done) ArchiveContents c = {};
+        _cleanup_(archive_freep) Archive *a = NULL;
+        struct stat st;
+        int r;
+
+        if (fstat(fd, &st) < 0)
+                return fail(reterr, -errno, "%s cannot be read: %s", b->path, strerror(errno));
         r = open_reader(fd, b->path, &a, reterr);
         if (r < 0)
                 return r;
 
-        for (unsigned n = 0; n < ENTRIES_MAX; n++) {
-                const char *path;
+        for (unsigned n = 0;; n++) {
                 Entry *e;
 
                 r = archive_read_next_header(a, &e);
                 if (r == ARCHIVE_EOF)
                         break;
-                if (r < ARCHIVE_WARN)
+                if (!is_success(r) || n == ENTRIES_MAX || (uint64_t) archive_entry_size(e) > (uint64_t) st.st_size)
                         return fail(reterr, -EBADMSG, "%s is damaged: it is truncated, or not a valid archive",
                                     b->path);
 
-                path = archive_entry_pathname(e);
+                c.end = (uint64_t) archive_filter_bytes(a, 0) + (uint64_t) archive_entry_size(e);
+                r = check_padding(fd, b, c.end, whole_sectors(c.end), reterr);
+                if (r < 0)
+                        return r;
+
                 if (archive_entry_filetype(e) != AE_IFREG)
                         continue;
-
-                if (streq(path, MANIFEST) && !b->has_manifest) {
-                        r = read_manifest(a, e, b, reterr);
-                        if (r < 0)
-                                return r;
-                } else if (streq(path, PACKAGE) && !b->package) {
-                        r = read_entry(a, e, PACKAGE_SIZE_MAX, &b->package, &b->package_size);
-                        if (r < 0)
-                                return fail(reterr, r, "%s is damaged: its package cannot be read", b->path);
-                } else if (streq(path, SNAPSHOT) && with_data && archive_entry_size(e) > 0) {
-                        b->offset = (uint64_t) archive_filter_bytes(a, 0);
-                        b->bytes = (uint64_t) archive_entry_size(e);
-                        if (b->has_manifest)
-                                break;
-                }
+                r = read_archived_file(a, e, fd, b, with_data, &c, reterr);
+                if (r < 0)
+                        return r;
         }
 
         if (!b->has_manifest || (with_data && b->offset == 0))
                 return fail(reterr, -EBADMSG, "%s is not a complete backup: it lacks %s", b->path,
                             b->has_manifest ? SNAPSHOT : MANIFEST);
+        if ((uint64_t) st.st_size < c.end + 2 * SECTOR)
+                return fail(reterr, -EBADMSG, "%s is damaged: it is truncated", b->path);
+        r = check_padding(fd, b, c.end, whole_sectors((uint64_t) st.st_size), reterr);
+        if (r < 0)
+                return r;
+
         b->usec = b->manifest.usec ?: b->usec;
+        return check_sums(b, &c, reterr);
+}
+
+int backup_read_configuration(Backup *b, int fd, char **reterr) {
+        int r;
+
+        r = read_archive(fd, b, /* with_data= */ false, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the " BACKUP_CONFIGURATION " beside it cannot be used");
         return 0;
 }
 
@@ -215,6 +336,7 @@ int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) {
         if (!b->path)
                 return -ENOMEM;
         b->bytes = (uint64_t) st.st_size;
+        b->keys = -1;
         b->usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
 
         if (!read_meta(b, &meta)) {
@@ -272,9 +394,9 @@ int backup_open(const char *path, Backup **ret, char **reterr) {
                 return fail(reterr, configuration, "the " BACKUP_CONFIGURATION " of %s cannot be opened: %s", path,
                             strerror(-configuration));
         if (configuration >= 0) {
-                r = read_archive(configuration, b, /* with_data= */ false, reterr);
+                r = backup_read_configuration(b, configuration, reterr);
                 if (r < 0)
-                        return fail_prefix(reterr, r, "the " BACKUP_CONFIGURATION " beside it cannot be used");
+                        return r;
         }
 
         *ret = TAKE_PTR(b);
@@ -332,6 +454,7 @@ static int open_writer(int fd, Archive **ret, char **reterr) {
 
         if (!a)
                 return -ENOMEM;
+        (void) archive_write_set_bytes_per_block(a, 0); /* write_sums() needs an unbuffered writer */
         if (archive_write_set_format_gnutar(a) != ARCHIVE_OK || archive_write_open_fd(a, fd) != ARCHIVE_OK)
                 return fail_archive(a, "the archive cannot be written", reterr);
 
@@ -348,7 +471,7 @@ static int write_header(Archive *to, const char *path, uint64_t size, uint64_t u
         archive_entry_set_mode(e, AE_IFREG | 0600);
         archive_entry_set_size(e, (int64_t) size);
         archive_entry_set_mtime(e, (time_t) (usec / USEC_PER_SEC), 0);
-        if (archive_write_header(to, e) < ARCHIVE_WARN)
+        if (!is_success(archive_write_header(to, e)))
                 return fail_archive(to, "the archive cannot be written", reterr);
         return 0;
 }
@@ -371,7 +494,7 @@ static int write_entry(Archive *to, const char *path, const char *data, size_t s
 static int copy_archive_entry(Archive *from, Entry *e, Archive *to, char **reterr) {
         char block[BLOCK];
 
-        if (archive_write_header(to, e) < ARCHIVE_WARN)
+        if (!is_success(archive_write_header(to, e)))
                 return fail_archive(to, "the archive cannot be written", reterr);
 
         while (archive_entry_size(e) > 0) {
@@ -406,7 +529,7 @@ static int write_files(Archive *to, const char *files, char **reterr) {
                 r = archive_read_next_header(disk, &e);
                 if (r == ARCHIVE_EOF)
                         return 0;
-                if (r < ARCHIVE_WARN || archive_read_disk_descend(disk) < ARCHIVE_WARN)
+                if (!is_success(r) || archive_read_disk_descend(disk) < ARCHIVE_WARN)
                         return fail_archive(disk, "the configuration cannot be read", reterr);
 
                 path = format(FILES "%s", archive_entry_pathname(e) + strlen(files));
@@ -419,6 +542,41 @@ static int write_files(Archive *to, const char *files, char **reterr) {
                 if (r < 0)
                         return r;
         }
+}
+
+/* Reads back the files that have been written to `fd`, and adds their checksums. */
+static int write_sums(Archive *to, int fd, char **reterr) {
+        _cleanup_(archive_freep) Archive *written = NULL;
+        _cleanup_strv_ char **sums = NULL;
+        _cleanup_free_ char *text = NULL;
+        Entry *e;
+        int r;
+
+        if (archive_write_finish_entry(to) != ARCHIVE_OK)
+                return fail_archive(to, "the archive cannot be written", reterr);
+        r = open_reader(fd, BACKUP_CONFIGURATION, &written, reterr);
+        if (r < 0)
+                return r;
+
+        while ((r = archive_read_next_header(written, &e)) != ARCHIVE_EOF) {
+                if (!is_success(r))
+                        return fail_archive(written, "the archive cannot be read back", reterr);
+                if (archive_entry_filetype(e) != AE_IFREG)
+                        continue;
+                r = add_sum(&sums, fd, archive_entry_pathname(e) ?: "", (uint64_t) archive_filter_bytes(written, 0),
+                            (uint64_t) archive_entry_size(e));
+                if (r < 0)
+                        return r;
+        }
+
+        if (strv_append(&sums, "") < 0)
+                return -ENOMEM;
+        text = strv_join(sums, "\n");
+        if (!text)
+                return -ENOMEM;
+        if (lseek(fd, 0, SEEK_END) < 0)
+                return -errno;
+        return write_entry(to, SUMS, text, strlen(text), reterr);
 }
 
 static int write_configuration(int fd, const BackupManifest *manifest, const char *package, size_t package_size,
@@ -444,6 +602,9 @@ static int write_configuration(int fd, const BackupManifest *manifest, const cha
                         return r;
         }
         r = write_files(to, files, reterr);
+        if (r < 0)
+                return r;
+        r = write_sums(to, fd, reterr);
         if (r < 0)
                 return r;
 
@@ -495,7 +656,7 @@ static int export_configuration(const Backup *b, Archive *to, char **reterr) {
                 r = archive_read_next_header(from, &e);
                 if (r == ARCHIVE_EOF)
                         return 0;
-                if (r < ARCHIVE_WARN)
+                if (!is_success(r))
                         return fail_archive(from, BACKUP_CONFIGURATION " cannot be read", reterr);
                 r = copy_archive_entry(from, e, to, reterr);
                 if (r < 0)

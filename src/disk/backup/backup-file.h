@@ -7,6 +7,7 @@
  *   dhetcd-backup/backup.json          the manifest: what a restore needs to know, passwords included
  *   dhetcd-backup/dh_etcd_config.tgz   the vendor's package
  *   dhetcd-backup/files/…              the host's configuration, client folders and cluster.cnf, for people
+ *   dhetcd-backup/SHA256SUMS           of the files above
  *   dhetcd-backup/etcd.snapshot
  *
  * A job keeps etcd.snapshot as a file of its own, and all the rest beside it as configuration.tar. */
@@ -15,9 +16,14 @@
 
 #include "basic/digest.h"
 #include "basic/record.h"
+#include "scratch-file.h"
 
 #define BACKUP_SNAPSHOT "etcd.snapshot"
 #define BACKUP_CONFIGURATION "configuration.tar"
+
+static inline const char *backup_file_name(bool configuration) {
+        return configuration ? BACKUP_CONFIGURATION : BACKUP_SNAPSHOT;
+}
 
 typedef struct BackupMember {
         const char *address, *name, *peer_url, *client_url;
@@ -35,11 +41,14 @@ typedef struct BackupManifest {
         size_t n_members;
         const json_t *clients;  /* the login of each client folder, by its name */
         const json_t *settings; /* a host's answer to Settings */
+        bool sums;              /* the archive has SHA256SUMS; those of dhetcd 1.1 do not */
 } BackupManifest;
 DECLARE_RECORD(BackupManifest, backup_manifest);
 
 typedef struct Backup {
-        char *path;
+        char *path;          /* for messages */
+        const char *file;    /* has etcd's data alone, and only root can change it; NULL: there is no such file */
+        ScratchFile scratch; /* that file, if it is a temporary one */
         int fd;
         uint64_t offset, bytes; /* of etcd's data in the file */
         bool has_checksum;      /* the data ends with its SHA-256; a copied member/snap/db does not */
@@ -52,7 +61,7 @@ typedef struct Backup {
 
         /* What its proof has found. */
         char sha256[DIGEST_HEX_SIZE];
-        int64_t revision;
+        int64_t revision, keys; /* the second is -1 until then */
         json_t *passwords;      /* those of the manifest's "clients" that log in */
         char **locked_out;      /* this host's client folders for which no password does */
         bool changes_passwords; /* a client folder of this host needs the backup's password */
@@ -61,10 +70,13 @@ typedef struct Backup {
 Backup *backup_free(Backup *b);
 DEFINE_CLEANUP(Backup *, backup_free)
 
-/* Opens a backup and reads all but etcd's data. Returns -EBADMSG if the file is no backup, or is cut short. */
+/* Opens a backup and reads all but etcd's data. Returns -EBADMSG if the file is no backup, or is damaged. */
 int backup_open(const char *path, Backup **ret, char **reterr) _must_check_;
 /* The same for a descriptor, which is duplicated; no configuration.tar is looked for. `name` is for messages. */
 int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) _must_check_;
+
+/* Adds a configuration.tar to a backup that has etcd's data only. */
+int backup_read_configuration(Backup *b, int fd, char **reterr) _must_check_;
 
 /* Computes `sha256`, of the database without its checksum. Returns -EBADMSG if that differs from the checksum, from the
  * manifest's, or from `expected`, which may be NULL. */

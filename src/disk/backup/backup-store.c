@@ -2,93 +2,259 @@
 
 #include "backup-store.h"
 
+#include <assert.h>
+#include <fcntl.h>
+#include <libgen.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include "backup-file.h"
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/names.h"
-#include "basic/string-util.h"
+#include "basic/json-file.h"
+#include "basic/json-util.h"
 #include "basic/untrusted-path.h"
+#include "protocol/job-kind.h"
+#include "protocol/job-record.h"
 
-#define PROVED "backup-proved"
-#define DAMAGED "backup-damaged"
-#define INDEX "backups" /* below the state directory: JOB is a link to the job's folder on the other file system */
+#define DESCRIPTION "description.json"
+#define PARTIAL ".partial-"
+#define PARTIAL_SECONDS 3600 /* a younger partial folder may be in use, also by a host that shares the directory */
+#define NAMES_MAX 100000U
 
-static bool job_has_file(const char *jobs_dir, const char *job, const char *name, struct stat *ret) {
-        _cleanup_free_ char *path = format("%s/%s/%s", jobs_dir, job, name);
+/* dhetcd 1.1 marks the result of a verification in the job's folder. */
+#define OLD_PROVED "backup-proved"
+#define OLD_DAMAGED "backup-damaged"
 
-        return path && lstat(path, ret) >= 0;
+char *backup_path_beside(const char *snapshot, const char *name) {
+        const char *slash = strrchr(snapshot, '/');
+
+        assert(slash);
+        return format("%.*s/%s", (int) (slash - snapshot), snapshot, name);
 }
 
-void backup_store_newest(const char *jobs_dir, bool proved, StoredBackup *ret) {
-        _cleanup_(closedirp) DIR *d = opendir(jobs_dir);
-        const struct dirent *e;
-
-        *ret = (StoredBackup){};
-        while (d && (e = readdir(d))) {
-                struct stat st, mark;
-                uint64_t usec;
-                bool passed;
-
-                if (!job_id_is_valid(e->d_name) || !job_has_file(jobs_dir, e->d_name, BACKUP_SNAPSHOT, &st))
-                        continue;
-                usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000;
-                if (usec <= ret->usec || job_has_file(jobs_dir, e->d_name, DAMAGED, &mark))
-                        continue;
-                passed = job_has_file(jobs_dir, e->d_name, PROVED, &mark);
-                if (proved && !passed)
-                        continue;
-
-                *ret = (StoredBackup){ .usec = usec, .proved = passed };
-                memcpy(ret->job, e->d_name, JOB_ID_DIGITS);
-        }
+static char *path_in_home(const BackupStore *s, const char *prefix, const char *job) {
+        if (s->directory)
+                return format("%s/%s%s", s->directory, prefix, job);
+        return format("%s/backups/%s%s", s->state_dir, prefix, job);
 }
 
-int backup_store_mark(const char *jobs_dir, const char *job, bool good) {
-        _cleanup_free_ char *set = format("%s/%s/%s", jobs_dir, job, good ? PROVED : DAMAGED),
-                            *clear = format("%s/%s/%s", jobs_dir, job, good ? DAMAGED : PROVED);
+/* Returns NULL for a directory that cannot be read. */
+static char **names_in(const char *path) {
+        _cleanup_close_ int fd = path ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -EBADF;
+        char **names;
+
+        if (fd < 0 || list_directory(fd, NAMES_MAX, &names) < 0)
+                return NULL;
+        return names;
+}
+
+/* ---- reading ---- */
+
+static bool job_has_file(const BackupStore *s, const char *job, const char *name) {
+        _cleanup_free_ char *path = format("%s/jobs/%s/%s", s->state_dir, job, name);
+
+        return path && path_exists(path) > 0;
+}
+
+static const char *reason_of_kind(const char *kind) {
+        if (!kind)
+                return BACKUP_UNKNOWN;
+        if (streq(kind, "restore"))
+                return BACKUP_REPLACED;
+        return streq(kind, "backup") ? BACKUP_MANUAL : BACKUP_JOB;
+}
+
+/* The backups of dhetcd 1.1 and earlier have no description. */
+static BackupDescription describe_by_job(const BackupStore *s, const char *job, Pool **pool) {
+        _cleanup_free_ char *path = format("%s/jobs/%s/job.json", s->state_dir, job);
+        _cleanup_(job_order_done) JobOrder order = {};
+        bool damaged = job_has_file(s, job, OLD_DAMAGED);
+
+        (void) (job_order_load(path, &order, NULL) < 0);
+        return (BackupDescription){
+                .job = pool_strdup(pool, job),
+                .kind = pool_strdup(pool, order.kind),
+                .reason = reason_of_kind(order.kind),
+                .keys = -1,
+                .verified = !damaged && job_has_file(s, job, OLD_PROVED),
+                .damaged = damaged,
+        };
+}
+
+static int read_description(const char *snapshot, Pool **pool, BackupDescription *ret) {
+        _cleanup_free_ char *path = backup_path_beside(snapshot, DESCRIPTION);
+        json_t *json;
         int r;
 
-        if (!set || !clear)
-                return -ENOMEM;
-
-        r = write_file_durable(set, "", 0, 0600, (uid_t) -1, (gid_t) -1);
+        r = json_file_read(path, &json, NULL);
         if (r < 0)
                 return r;
-        return unlink_durable(clear);
+
+        if (!pool_take_json(pool, json))
+                return -ENOMEM;
+        return record_read(backup_description_type(), json, pool, ret, NULL);
 }
 
-/* ---- on another file system ---- */
+static int read_backup(const BackupStore *s, const char *job, const char *snapshot, const struct stat *st, Pool **pool,
+                       StoredBackup *ret) {
+        _cleanup_free_ char *configuration = backup_path_beside(snapshot, BACKUP_CONFIGURATION);
+        uint64_t stored = (uint64_t) st->st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st->st_mtim.tv_nsec / 1000;
+        uint64_t now = now_real();
 
-/* A folder that cannot be removed, as in a directory that is no longer the configured one, stays in the index. */
-static void remove_expired(const char *state_dir, const char *index) {
-        _cleanup_(closedirp) DIR *d = opendir(index);
-        const struct dirent *e;
-
-        while (d && (e = readdir(d))) {
-                _cleanup_free_ char *job = format("%s/jobs/%s", state_dir, e->d_name);
-                char folder[PATH_MAX] = "";
-
-                if (!job_id_is_valid(e->d_name) || !job || path_exists(job) != 0)
-                        continue;
-                if (readlinkat(dirfd(d), e->d_name, folder, sizeof(folder) - 1) > 0 && remove_tree(folder) >= 0)
-                        (void) unlinkat(dirfd(d), e->d_name, 0);
+        *ret = (StoredBackup){ .path = pool_strdup(pool, snapshot),
+                               .age_usec = now > stored ? now - stored : stored - now };
+        if (read_description(snapshot, pool, &ret->about) < 0 || !streq(ret->about.job, job)) {
+                ret->about = describe_by_job(s, job, pool);
+                ret->about.usec = stored;
+                ret->about.bytes = (uint64_t) st->st_size;
         }
+        if (!configuration || !ret->path || !ret->about.job)
+                return -ENOMEM;
+
+        ret->has_configuration = path_exists(configuration) > 0;
+        if (ret->about.bytes != (uint64_t) st->st_size) {
+                ret->about.damaged = true;
+                ret->about.verified = false;
+        }
+        return 0;
 }
 
-int backup_store_make_folder(const char *state_dir, const char *directory, const char *job, char **ret, char **reterr) {
-        _cleanup_free_ char *index = format("%s/" INDEX, state_dir), *link = format("%s/" INDEX "/%s", state_dir, job),
-                            *folder = format("%s/%s", directory, job);
+static int find_at(const BackupStore *s, const char *job, const char *snapshot, bool outside, Pool **pool,
+                   StoredBackup *ret) {
+        _cleanup_free_ char *folder = strdup(snapshot);
+        struct stat st;
+
+        if (!folder)
+                return -ENOMEM;
+        if (lstat(snapshot, &st) < 0 || !S_ISREG(st.st_mode))
+                return -ENOENT;
+        if (outside && root_owned_check(dirname(folder), NULL) < 0)
+                return -ENOENT;
+        return read_backup(s, job, snapshot, &st, pool, ret);
+}
+
+int backup_store_find(const BackupStore *s, const char *job, Pool **pool, StoredBackup *ret) {
+        char path[PATH_MAX], target[PATH_MAX] = "";
         int r;
 
+        if (!job_id_is_valid(job))
+                return -ENOENT;
+
+        if (s->directory) {
+                (void) snprintf(path, sizeof(path), "%s/%s/" BACKUP_SNAPSHOT, s->directory, job);
+                r = find_at(s, job, path, /* outside= */ true, pool, ret);
+                if (r != -ENOENT)
+                        return r;
+        }
+
+        /* A job's link may lead to a directory that is no longer the configured one. */
+        (void) snprintf(path, sizeof(path), "%s/jobs/%s/" BACKUP_SNAPSHOT, s->state_dir, job);
+        if (readlink(path, target, sizeof(target) - 1) > 0 && *target == '/')
+                r = find_at(s, job, target, /* outside= */ true, pool, ret);
+        else
+                r = find_at(s, job, path, /* outside= */ false, pool, ret);
+        if (r != -ENOENT)
+                return r;
+
+        (void) snprintf(path, sizeof(path), "%s/backups/%s", s->state_dir, job);
+        if (readlink(path, target, sizeof(target)) > 0)
+                return -ENOENT;
+        (void) snprintf(path, sizeof(path), "%s/backups/%s/" BACKUP_SNAPSHOT, s->state_dir, job);
+        return find_at(s, job, path, /* outside= */ false, pool, ret);
+}
+
+static int compare_by_moment(const void *first, const void *second) {
+        const StoredBackup *a = first, *b = second;
+
+        if (a->about.usec == b->about.usec)
+                return strcmp(a->about.job, b->about.job);
+        return a->about.usec < b->about.usec ? -1 : 1;
+}
+
+int backup_store_list(const BackupStore *s, StoredBackups *ret) {
+        _cleanup_free_ char *jobs = format("%s/jobs", s->state_dir), *backups = format("%s/backups", s->state_dir);
+        const char *const places[] = { jobs, backups, s->directory };
+        _cleanup_json_ json_t *ids = json_object();
+        const char *id;
+        json_t *unused;
+
+        *ret = (StoredBackups){};
+        for (size_t i = 0; i < ELEMENTSOF(places); i++) {
+                _cleanup_strv_ char **names = names_in(places[i]);
+
+                STRV_FOREACH (name, names)
+                        if (job_id_is_valid(*name) && json_object_set_new(ids, *name, json_true()) < 0)
+                                return -ENOMEM;
+        }
+
+        ret->items = pool_calloc(&ret->pool, json_object_size(ids), sizeof(StoredBackup));
+        if (!jobs || !backups || !ret->items)
+                return -ENOMEM;
+
+        json_object_foreach (ids, id, unused) {
+                int r = backup_store_find(s, id, &ret->pool, ret->items + ret->n_items);
+
+                if (r == -ENOENT)
+                        continue;
+                if (r < 0)
+                        return r;
+                ret->n_items++;
+        }
+        qsort(ret->items, ret->n_items, sizeof(StoredBackup), compare_by_moment);
+        return 0;
+}
+
+bool backup_store_is_last_verified(const BackupStore *s, const char *job) {
+        _cleanup_(stored_backups_done) StoredBackups all = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        StoredBackup b;
+
+        if (backup_store_find(s, job, &pool, &b) < 0 || !backup_is_verified(&b.about))
+                return false;
+        if (backup_store_list(s, &all) < 0)
+                return true;
+        return stored_backups_newest(&all, backup_is_verified) == stored_backups_find(&all, job);
+}
+
+/* ---- writing ---- */
+
+int backup_store_describe(const char *snapshot, const BackupDescription *d, char **reterr) {
+        _cleanup_free_ char *path = backup_path_beside(snapshot, DESCRIPTION);
+
+        return backup_description_save(path, d, reterr);
+}
+
+static int make_private_folder(const BackupStore *s, const char *folder, char **reterr) {
+        int r;
+
+        if (s->directory && path_exists(s->directory) <= 0)
+                return fail(reterr, -ENOENT, "%s, the Directory= of [backup] in dhetcd.conf, does not exist",
+                            s->directory);
+
+        r = mkdir_durable(folder, 0700);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
+        if (!s->directory)
+                return 0;
+
+        r = root_owned_check(folder, reterr);
+        if (r < 0) {
+                (void) rmdir(folder);
+                return fail_prefix(reterr, r, "the Directory= of [backup] must be writable only by root");
+        }
+        return 0;
+}
+
+int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, char **reterr) {
+        _cleanup_free_ char *index = format("%s/backups", s->state_dir),
+                            *link = format("%s/backups/%s", s->state_dir, job), *folder = path_in_home(s, "", job);
+        int r;
+
+        assert(s->directory);
         if (!index || !link || !folder)
                 return -ENOMEM;
-        if (path_exists(directory) <= 0)
-                return fail(reterr, -ENOENT, "%s, the Directory= of [backup] in dhetcd.conf, does not exist",
-                            directory);
 
-        remove_expired(state_dir, index);
         r = mkdir_durable(index, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", index, strerror(-r));
@@ -98,15 +264,118 @@ int backup_store_make_folder(const char *state_dir, const char *directory, const
         if (r < 0)
                 return fail(reterr, r, "%s cannot be synced: %s", index, strerror(-r));
 
-        r = mkdir_durable(folder, 0700);
+        r = make_private_folder(s, folder, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
-        r = root_owned_check(folder, reterr);
-        if (r < 0) {
-                (void) rmdir(folder);
-                return fail_prefix(reterr, r, "the Directory= of [backup] must be writable only by root");
-        }
+                return r;
 
         *ret = TAKE_PTR(folder);
         return 0;
+}
+
+char *backup_store_partial(const BackupStore *s, const char *job) {
+        assert(job_id_is_valid(job));
+        return path_in_home(s, PARTIAL, job);
+}
+
+void backup_store_discard(const BackupStore *s, const char *job) {
+        _cleanup_free_ char *partial = backup_store_partial(s, job);
+
+        if (partial)
+                (void) (remove_tree(partial) < 0);
+}
+
+int backup_store_begin(const BackupStore *s, const char *job, char **ret, char **reterr) {
+        _cleanup_free_ char *partial = backup_store_partial(s, job);
+        int r;
+
+        if (!partial)
+                return -ENOMEM;
+
+        backup_store_discard(s, job);
+        r = make_private_folder(s, partial, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(partial);
+        return 0;
+}
+
+int backup_store_commit(const BackupStore *s, const char *job, char **reterr) {
+        _cleanup_free_ char *partial = backup_store_partial(s, job), *folder = path_in_home(s, "", job);
+        int r;
+
+        if (!partial || !folder)
+                return -ENOMEM;
+
+        r = rename_durable(partial, folder);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
+        return 0;
+}
+
+/* ---- removing ---- */
+
+/* The folder is renamed first, so that half of a backup is never listed. */
+int backup_store_remove(const StoredBackup *b, char **reterr) {
+        _cleanup_free_ char *path = strdup(b->path), *name = format(PARTIAL "%s", b->about.job), *partial = NULL;
+        const char *folder;
+        int r;
+
+        if (!path || !name)
+                return -ENOMEM;
+        folder = dirname(path);
+        partial = backup_path_beside(folder, name);
+        if (!partial)
+                return -ENOMEM;
+
+        r = rename_durable(folder, partial);
+        if (r < 0 && r != -ENOENT)
+                return fail(reterr, r, "%s cannot be removed: %s", folder, strerror(-r));
+        r = remove_tree(partial);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", partial, strerror(-r));
+        return 0;
+}
+
+static void remove_partial_folders(const char *dir) {
+        _cleanup_strv_ char **names = names_in(dir);
+
+        (void) (remove_unfinished(dir) < 0);
+        STRV_FOREACH (name, names) {
+                _cleanup_free_ char *path = format("%s/%s", dir, *name);
+                struct stat st;
+
+                if (path && strncmp(*name, PARTIAL, strlen(PARTIAL)) == 0 && job_id_is_valid(*name + strlen(PARTIAL)) &&
+                    lstat(path, &st) >= 0 && llabs((long long) (time(NULL) - st.st_mtime)) > PARTIAL_SECONDS)
+                        (void) (remove_tree(path) < 0);
+        }
+}
+
+/* A folder that cannot be removed, as in a directory that is no longer the configured one, keeps its link. */
+static void remove_expired(const BackupStore *s, const char *index) {
+        _cleanup_strv_ char **names = names_in(index);
+
+        STRV_FOREACH (name, names) {
+                _cleanup_free_ char *job = format("%s/jobs/%s", s->state_dir, *name),
+                                    *link = format("%s/%s", index, *name);
+                char folder[PATH_MAX] = "";
+
+                if (!job_id_is_valid(*name) || !job || !link || readlink(link, folder, sizeof(folder) - 1) <= 0)
+                        continue;
+                if (path_exists(job) == 0 && !backup_store_is_last_verified(s, *name) && remove_tree(folder) >= 0)
+                        (void) unlink(link);
+        }
+}
+
+void backup_store_sweep(const BackupStore *s) {
+        _cleanup_free_ char *backups = format("%s/backups", s->state_dir);
+
+        if (!backups)
+                return;
+
+        remove_partial_folders(backups);
+        if (!s->directory)
+                return;
+        remove_partial_folders(s->directory);
+        remove_expired(s, backups);
 }

@@ -1,25 +1,51 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The backups that jobs keep: JOBS-DIR/JOB/etcd.snapshot, which with [backup] Directory= is a link to DIRECTORY/JOB. */
+/* The backups of this host. Each is a folder that is named after its job:
+ *
+ *   STATE/jobs/JOB      a backup that lives as long as its job's record
+ *   STATE/backups/JOB   a nightly backup, or the copy of another host's
+ *   DIRECTORY/JOB       either of them, with [backup] Directory=. For the former, STATE/backups/JOB is a link to it
+ *
+ * A nightly backup or a copy is assembled in a partial folder, which is not listed, and then renamed. */
 
-#include <stdint.h>
+#include "basic/names.h"
+#include "protocol/catalog.h"
 
-#include "basic/cleanup.h"
-#include "protocol/job-kind.h"
+#define BACKUPS_DIR DHETCD_STATE_DIR "/backups"
 
-typedef struct StoredBackup {
-        char job[JOB_ID_DIGITS + 1];
-        uint64_t usec; /* when it was made; 0: there is none */
-        bool proved;
-} StoredBackup;
+typedef struct BackupStore {
+        const char *state_dir;
+        const char *directory; /* may be NULL */
+} BackupStore;
 
-/* Finds the newest backup whose proof has not failed; with `proved`, the newest that has passed one. */
-void backup_store_newest(const char *jobs_dir, bool proved, StoredBackup *ret);
-/* Records the result of a proof of a job's backup. */
-int backup_store_mark(const char *jobs_dir, const char *job, bool good) _must_check_;
+#define BACKUP_STORE(config) (&(const BackupStore){ DHETCD_STATE_DIR, (config)->backup_directory })
+#define BACKUP_STORE_IN_STATE (&(const BackupStore){ DHETCD_STATE_DIR })
 
-/* Makes DIRECTORY/JOB and returns its path, after removing the folders there that this host has made for jobs which it
- * no longer has. Others stay: they may be all that is left of an earlier installation. */
-int backup_store_make_folder(const char *state_dir, const char *directory, const char *job, char **ret,
-                             char **reterr) _must_check_;
+/* The directory for nightly backups, copies and temporary files. */
+#define BACKUP_HOME(config) ((config)->backup_directory ?: BACKUPS_DIR)
+
+/* A folder that an account other than root could have made or changed is no backup. Finding returns -ENOENT. */
+int backup_store_list(const BackupStore *s, StoredBackups *ret) _must_check_;
+int backup_store_find(const BackupStore *s, const char *job, Pool **pool, StoredBackup *ret) _must_check_;
+bool backup_store_is_last_verified(const BackupStore *s, const char *job);
+
+/* Returns the path of a file beside a backup's etcd.snapshot. Caller frees. */
+char *backup_path_beside(const char *snapshot, const char *name);
+
+int backup_store_describe(const char *snapshot, const BackupDescription *d, char **reterr) _must_check_;
+
+/* Makes DIRECTORY/JOB for a backup that lives as long as its job's record, and returns its path. */
+int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, char **reterr) _must_check_;
+
+/* Name a partial folder, make it anew, turn it into a backup, and remove it. The caller frees the paths. */
+char *backup_store_partial(const BackupStore *s, const char *job);
+int backup_store_begin(const BackupStore *s, const char *job, char **ret, char **reterr) _must_check_;
+int backup_store_commit(const BackupStore *s, const char *job, char **reterr) _must_check_;
+void backup_store_discard(const BackupStore *s, const char *job);
+
+int backup_store_remove(const StoredBackup *b, char **reterr) _must_check_;
+
+/* Removes what interrupted writers have left, and the folders that this host has made in DIRECTORY for jobs which it no
+ * longer has. Others stay: they may be all that is left of an earlier installation. */
+void backup_store_sweep(const BackupStore *s);

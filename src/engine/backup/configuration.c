@@ -35,13 +35,6 @@ static int list_members(const Work *w, BackupManifest *manifest) {
         return 0;
 }
 
-/* The vendor's cluster ID is the last part of what the link "latest" leads to. */
-static const char *read_cluster_id(Pool **pool) {
-        const char *real = pool_take(pool, realpath(DH_ETCD_LATEST, NULL));
-
-        return real ? strrchr(real, '/') + 1 : NULL;
-}
-
 /* A host without a member has no settings. Nor has one whose settings name a file that cannot be read. */
 static json_t *read_settings(Work *w) {
         _cleanup_(host_client_freep) HostClient *own = NULL;
@@ -91,17 +84,18 @@ static int write_archive(const char *path, const BackupManifest *manifest, const
         return r;
 }
 
-int configuration_save(Work *w, const char *folder, const EtcdSnapshot *snapshot, uint64_t etcd_cluster_id,
+int configuration_save(Work *w, const char *folder, const BackupDescription *about, uint64_t etcd_cluster_id,
                        char **reterr) {
         _cleanup_free_ char *path = format("%s/" BACKUP_CONFIGURATION, folder), *copies = format("%s/copies", w->dir);
         _cleanup_(backup_manifest_done) BackupManifest manifest = {
                 .dhetcd = DHETCD_VERSION,
-                .usec = now_real(),
-                .sha256 = snapshot->sha256,
+                .usec = about->usec,
+                .sha256 = about->sha256,
+                .cluster_id = about->cluster_id,
+                .sums = true,
         };
         int r;
 
-        manifest.cluster_id = w->roster.cluster_id ?: read_cluster_id(&manifest.pool);
         manifest.etcd_cluster_id = pool_format(&manifest.pool, "%" PRIx64, etcd_cluster_id);
         manifest.clients = pool_take_json(&manifest.pool, client_logins_read());
         manifest.settings = pool_take_json(&manifest.pool, read_settings(w));

@@ -10,7 +10,10 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/untrusted-path.h"
+#include "disk/backup/backup-import.h"
 #include "disk/backup/backup-store.h"
+#include "holders.h"
+#include "protocol/deadlines.h"
 #include "protocol/proof.h"
 #include "systemd/transient-unit.h"
 
@@ -29,29 +32,110 @@ const char *backup_time(uint64_t usec, char ret[static 64]) {
         return ret;
 }
 
-/* Only a worker that runs a job may write. */
-static void mark_backup(const Work *w, const char *name, int result) {
-        if (w->transaction && job_id_is_valid(name) && (result >= 0 || result == -EBADMSG || result == -EREMOTEIO))
-                (void) (backup_store_mark(DHETCD_JOBS_DIR, name, result >= 0) < 0);
+/* Records the result for this host's copy. `b` is NULL if that could not be opened. A probe records nothing. */
+static void mark_backup(Work *w, const char *name, const Backup *b, int result) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_free_ char *why = NULL;
+        StoredBackup stored;
+        int r;
+
+        if (!w->transaction || (result < 0 && result != -EBADMSG && result != -EREMOTEIO))
+                return;
+        if (backup_store_find(BACKUP_STORE(w->config), name, &pool, &stored) < 0 || (b && !streq(b->file, stored.path)))
+                return;
+
+        stored.about.verified = result >= 0;
+        stored.about.damaged = result < 0;
+        if (b && result >= 0) {
+                stored.about.revision = b->revision;
+                stored.about.keys = b->keys;
+                stored.about.sha256 = b->sha256;
+        }
+
+        r = backup_store_describe(stored.path, &stored.about, &why);
+        if (r < 0)
+                work_event(w, EVENT_RECORD_FAILED, LOG_WARNING, NULL,
+                           "The result of the verification was not recorded: %s", error_text(why, r));
+}
+
+static int open_own_copy(const StoredBackup *stored, bool check, Backup **ret, char **reterr) {
+        _cleanup_(backup_freep) Backup *b = NULL;
+        int r;
+
+        r = backup_open(stored->path, &b, reterr);
+        if (r < 0)
+                return r;
+
+        if (check) {
+                r = backup_check(b, stored->about.sha256, reterr);
+                if (r < 0)
+                        return r;
+        }
+        b->file = b->path;
+        *ret = TAKE_PTR(b);
+        return 0;
+}
+
+/* `damage` is what is wrong with this host's copy, or NULL if it has none. */
+static int open_other_copy(Work *w, const char *job, const char *damage, Backup **ret, char **reterr) {
+        _cleanup_(holders_done) Holders holders = {};
+        _cleanup_free_ char *causes = copy_or_null(damage);
+        int r, error = damage ? -EBADMSG : 0;
+
+        r = holders_gather(w, &holders, reterr);
+        if (r < 0)
+                return r;
+
+        for (Holder *h = holders.items + 1; h < holders.items + holders.n_items; h++) {
+                const StoredBackup *stored = stored_backups_find(&h->backups, job);
+
+                if (stored)
+                        h->result = holder_fetch(w, h, stored, ret, &h->error);
+                if (h->result == -ECANCELED)
+                        return h->result;
+                if (h->result < 0)
+                        error = fail_also(&causes, error, h->result, error_text(h->error, h->result));
+                else if (stored) {
+                        if (damage)
+                                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "The copy on %s is used: %s",
+                                           h->address, damage);
+                        return 0;
+                }
+        }
+
+        if (causes)
+                return fail(reterr, -ENOENT, "job %s has no backup that can be used: %s; see: dhetcd backup --list",
+                            job, causes);
+        return fail(reterr, -ENOENT, "job %s has no backup on this host or on a member's; see: dhetcd backup --list",
+                    job);
 }
 
 int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) {
-        _cleanup_free_ char *path =
-                *name == '/' ? strdup(name) : format("%s/%s/" BACKUP_SNAPSHOT, DHETCD_JOBS_DIR, name);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_free_ char *why = NULL;
+        StoredBackup stored;
+        bool any_copy;
         int r;
 
-        if (!path)
-                return -ENOMEM;
-        if (*name != '/' && path_exists(path) <= 0)
-                return fail(reterr, -ENOENT,
-                            "job %s has no backup on this host, and a backup stays on the host that made it; see: "
-                            "dhetcd backup --list",
-                            name);
+        if (*name == '/')
+                return backup_import(name, BACKUP_HOME(w->config), ret, reterr);
 
-        r = backup_open(path, ret, reterr);
+        r = backup_store_find(BACKUP_STORE(w->config), name, &pool, &stored);
+        if (r == -ENOENT)
+                return open_other_copy(w, name, NULL, ret, reterr);
         if (r < 0)
-                mark_backup(w, name, r);
-        return r;
+                return r;
+
+        /* A restore takes any good copy, while a verification is about this host's. */
+        any_copy = w->request->kind->leaves_out && streq(stored.about.reason, BACKUP_NIGHTLY);
+        r = open_own_copy(&stored, /* check= */ any_copy, ret, &why);
+        if (r >= 0)
+                return 0;
+
+        mark_backup(w, name, NULL, r);
+        if (any_copy)
+                return open_other_copy(w, name, error_text(why, r), ret, reterr);
+        return fail(reterr, r, "%s", error_text(why, r));
 }
 
 /* ---- the logins ---- */
@@ -151,7 +235,7 @@ static const char *find_etcd(const HostFacts *own) {
 }
 
 /* The unit ends with the worker's, so a job that is canceled does not wait for it. */
-static int run_proof_on(Work *w, const Backup *b, sd_bus *bus, const char *unit, const char *scratch, char **reterr) {
+static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scratch, char **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *own_unit = NULL;
 
@@ -163,14 +247,13 @@ static int run_proof_on(Work *w, const Backup *b, sd_bus *bus, const char *unit,
                 .type = "oneshot",
                 .argv = (const char *const[]){ program, "prove", w->dir, NULL },
                 .start_timeout = w->config->sync_timeout_usec,
-                .input = b->path,
                 .binds_to = own_unit,
                 .writable = (char *[]){ w->dir, (char *) scratch, NULL },
         };
         return transient_unit_run(bus, &u, u.start_timeout + UNIT_GRACE, NULL, reterr);
 }
 
-static int run_proof_unit(Work *w, const Backup *b, const char *scratch, char **reterr) {
+static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
@@ -188,7 +271,7 @@ static int run_proof_unit(Work *w, const Backup *b, const char *scratch, char **
         if (r < 0)
                 return r;
 
-        return run_proof_on(w, b, bus, unit, scratch, reterr);
+        return run_proof_on(w, bus, unit, scratch, reterr);
 }
 
 static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, char **reterr) {
@@ -202,7 +285,7 @@ static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, 
         if (r < 0)
                 return r;
 
-        ran = run_proof_unit(w, b, request->scratch, &why);
+        ran = run_proof_unit(w, request->scratch, &why);
         r = proof_result_load(result_path, ret, NULL);
         (void) unlink(request_path);
         (void) unlink(result_path);
@@ -238,10 +321,15 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char *
         list_logins(&request, b->manifest.clients);
         list_logins(&request, present);
 
+        r = backup_make_private(b, BACKUP_HOME(w->config), reterr);
+        if (r < 0)
+                return r;
+
+        request.file = b->file;
         work_progress(w, "restoring %s into a throwaway etcd", b->path);
         r = ask_for_proof(w, b, &request, &result, reterr);
         if (r < 0) {
-                mark_backup(w, name, r);
+                mark_backup(w, name, b, r);
                 return r;
         }
 
@@ -251,14 +339,28 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char *
                             "that it accepts. Use an archive from \"dhetcd backup --export\", which contains the "
                             "passwords of its time, or first write those passwords into the files %s/*/password",
                             b->path, DH_CLIENT_DIR);
-        mark_backup(w, name, 0);
 
         b->revision = result.revision;
         (void) snprintf(b->sha256, sizeof(b->sha256), "%s", result.sha256 ?: "");
+        b->keys = result.keys;
+        mark_backup(w, name, b, 0);
         if (result.alarms)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "The backup has an alarm (%s) that makes etcd refuse writes. After a restore, run: %s alarm "
-                           "disarm",
-                           result.alarms, DH_ETCDCTL);
+                           "The backup has an alarm (%s) that makes etcd refuse writes", result.alarms);
         return sort_logins(b, present, &request, result.logins);
+}
+
+char *backup_compare_keys(Work *w, const Backup *b, const View *v) {
+        FOREACH_VIEW_MEMBER (m, v) {
+                int64_t present;
+
+                if (!member_works(m) || m->learner ||
+                    etcd_count_keys(w->etcd, m->endpoint, PROBE_TIMEOUT, &present, NULL) < 0)
+                        continue;
+                return format("The backup has %" PRId64 " keys, and the cluster now has %" PRId64 ".%s", b->keys,
+                              present,
+                              present > 0 && b->keys <= present / 2 ? " Half of the present keys or more would be lost."
+                                                                    : "");
+        }
+        return format("The backup has %" PRId64 " keys; the present ones cannot be counted.", b->keys);
 }

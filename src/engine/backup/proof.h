@@ -5,8 +5,9 @@
 
 #include "disk/backup/backup-file.h"
 #include "engine/work.h"
+#include "inspect/view.h"
 
-/* Opens the backup of one of this host's jobs, or a file. */
+/* Opens a file, or the backup of a job. That is fetched from another host if this one has no copy. */
 int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) _must_check_;
 
 /* Proves the backup, and fills in what was found. Fails unless the root client of the backup or of this host can read
@@ -18,3 +19,6 @@ json_t *client_logins_read(void);
 
 /* Formats the time of a backup. */
 const char *backup_time(uint64_t usec, char ret[static 64]);
+
+/* Returns a sentence that compares the keys of a proved backup with the present ones. Caller frees. */
+char *backup_compare_keys(Work *w, const Backup *b, const View *v);

@@ -5,10 +5,12 @@
 
 #include <inttypes.h>
 
+#include "backup.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
+#include "disk/own-address.h"
 #include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
@@ -75,7 +77,10 @@ static int find_source(Work *w, Host **ret, char **reterr) {
 }
 
 typedef struct Saving {
-        char *folder, *path;
+        Pool *pool;
+        char *folder;
+        const char *path;
+        BackupDescription about;
         EtcdSnapshot snapshot;
         EtcdStatus before; /* the snapshot does not say its revision: it has what was applied then, or more */
         Host *source;
@@ -83,7 +88,7 @@ typedef struct Saving {
 
 static void saving_done(Saving *s) {
         free(s->folder);
-        free(s->path);
+        pool_free(s->pool);
         etcd_status_done(&s->before);
 }
 
@@ -99,6 +104,11 @@ static int save_data(Work *w, void *userdata, char **reterr) {
         r = etcd_status(w->etcd, s->source->client_url, ETCD_TIMEOUT, &s->before, reterr);
         if (r < 0)
                 return r;
+        /* A backup is worth making even if its keys cannot be counted. */
+        if (etcd_count_keys(w->etcd, s->source->client_url, ETCD_TIMEOUT, &s->about.keys, NULL) < 0)
+                s->about.keys = -1;
+
+        s->about.usec = now_real();
         r = etcd_snapshot(w->etcd, s->source->client_url, s->path, w->config->step_timeout_usec, on_progress, &pace,
                           &s->snapshot, reterr);
         if (r < 0)
@@ -109,20 +119,16 @@ static int save_data(Work *w, void *userdata, char **reterr) {
 }
 
 static int choose_folder(const Work *w, Saving *s, char **reterr) {
-        int r = 0;
-
+        if (streq(s->about.reason, BACKUP_NIGHTLY))
+                return backup_store_begin(BACKUP_STORE(w->config), w->job, &s->folder, reterr);
         if (w->config->backup_directory)
-                r = backup_store_make_folder(DHETCD_STATE_DIR, w->config->backup_directory, w->job, &s->folder, reterr);
-        else
-                s->folder = strdup(w->dir);
-        if (r < 0)
-                return r;
+                return backup_store_make_folder(BACKUP_STORE(w->config), w->job, &s->folder, reterr);
 
-        s->path = s->folder ? format("%s/" BACKUP_SNAPSHOT, s->folder) : NULL;
-        return s->path ? 0 : -ENOMEM;
+        s->folder = strdup(w->dir);
+        return s->folder ? 0 : -ENOMEM;
 }
 
-/* A backup on another file system is found by a link in its job's folder. */
+/* A backup outside its job's folder has a link there. */
 static int link_from_job(const Work *w, const Saving *s, char **reterr) {
         _cleanup_free_ char *link = format("%s/" BACKUP_SNAPSHOT, w->dir);
         int r;
@@ -143,7 +149,7 @@ static int save_configuration(Work *w, const Saving *s) {
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = configuration_save(w, s->folder, &s->snapshot, s->before.cluster_id, &why);
+        r = configuration_save(w, s->folder, &s->about, s->before.cluster_id, &why);
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0)
@@ -153,18 +159,68 @@ static int save_configuration(Work *w, const Saving *s) {
         return 0;
 }
 
-static int backup_apply(void *world, char **reterr) {
-        _cleanup_(saving_done) Saving s = {};
-        Work *w = world;
+/* The vendor's cluster ID is the last part of what the link "latest" leads to. */
+static const char *read_cluster_id(Pool **pool) {
+        const char *real = pool_take(pool, realpath(DH_ETCD_LATEST, NULL));
+
+        return real ? strrchr(real, '/') + 1 : NULL;
+}
+
+static int fill_folder(Work *w, Saving *s, char **reterr) {
         int r;
 
+        s->path = pool_format(&s->pool, "%s/" BACKUP_SNAPSHOT, s->folder);
+        if (!s->path)
+                return -ENOMEM;
+
+        r = cluster_persist(w, save_data, s, reterr);
+        if (r < 0)
+                return r;
+
+        s->about.revision = s->before.revision;
+        s->about.bytes = s->snapshot.bytes;
+        s->about.sha256 = s->snapshot.sha256;
+        r = backup_store_describe(s->path, &s->about, reterr);
+        if (r < 0)
+                return r;
+
+        r = save_configuration(w, s);
+        if (r < 0)
+                return r;
+
+        if (!streq(s->about.reason, BACKUP_NIGHTLY))
+                return 0;
+
+        s->path = pool_format(&s->pool, "%s/%s/" BACKUP_SNAPSHOT, BACKUP_HOME(w->config), w->job);
+        if (!s->path)
+                return -ENOMEM;
+        return backup_store_commit(BACKUP_STORE(w->config), w->job, reterr);
+}
+
+int backup_save(Work *w, const char *reason, char **reterr) {
+        _cleanup_(saving_done) Saving s = {};
+        char address[256];
+        int r;
+
+        s.about = (BackupDescription){
+                .job = w->job,
+                .kind = w->request->kind->name,
+                .reason = reason,
+                .made_by = host_own_address(address),
+                .cluster_id = w->roster.cluster_id ?: read_cluster_id(&s.pool),
+        };
+
+        backup_store_sweep(BACKUP_STORE(w->config));
         r = choose_folder(w, &s, reterr);
         if (r < 0)
                 return r;
 
-        r = cluster_persist(w, save_data, &s, reterr);
-        if (r < 0)
+        r = fill_folder(w, &s, reterr);
+        if (r < 0) {
+                backup_store_discard(BACKUP_STORE(w->config), w->job);
                 return r;
+        }
+
         r = link_from_job(w, &s, reterr);
         if (r < 0)
                 return r;
@@ -172,17 +228,22 @@ static int backup_apply(void *world, char **reterr) {
         work_progress_of(w, s.source, &(Progress){},
                          "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
                          s.snapshot.bytes >> 10, s.source->address, s.path, s.before.revision, s.snapshot.sha256);
+
         const BackupNote backup = {
                 .path = s.path,
-                .bytes = s.snapshot.bytes,
-                .revision = s.before.revision,
-                .sha256 = s.snapshot.sha256,
-                .usec = now_real(),
+                .bytes = s.about.bytes,
+                .revision = s.about.revision,
+                .sha256 = s.about.sha256,
+                .usec = s.about.usec,
         };
-        r = NOTE(w, job_notes, backup, &backup, reterr);
-        if (r < 0)
-                return r;
-        return save_configuration(w, &s);
+
+        return NOTE(w, job_notes, backup, &backup, reterr);
+}
+
+static int backup_apply(void *world, char **reterr) {
+        Work *w = world;
+
+        return backup_save(w, w->request->kind->leaves_out ? BACKUP_REPLACED : BACKUP_JOB, reterr);
 }
 
 static void backup_foresee(void *world, StepForecast *f) {

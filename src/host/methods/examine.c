@@ -6,6 +6,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -15,6 +16,7 @@
 #include "describe.h"
 #include "disk/backup/backup-store.h"
 #include "disk/data-owner.h"
+#include "disk/outbox.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
 #include "systemd/journal.h"
@@ -22,6 +24,7 @@
 #define JOURNAL_LINES 300U
 #define JOURNAL_USEC (24 * 3600 * USEC_PER_SEC)
 #define OWNERS_MAX 16U
+#define ENABLED_TIMERS "/etc/systemd/system/timers.target.wants"
 #define JOBS_MAX 64U
 
 static void add_journal(HostFacts *facts) {
@@ -115,19 +118,48 @@ static void add_root_client(HostFacts *facts) {
         facts->root_client_lacks = pool_texts(&facts->pool, lacks);
 }
 
-static void add_backup(HostFacts *facts) {
-        StoredBackup newest;
+static int add_backups(HostFacts *facts, StoredBackups *all) {
+        NightFacts *nights = pool_calloc(&facts->pool, 1, sizeof(NightFacts));
+        _cleanup_(config_freep) Config *config = NULL;
+        const StoredBackup *good, *verified, *night;
+        int r;
 
-        backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
-        facts->backup.job = pool_text(&facts->pool, newest.usec > 0 ? newest.job : NULL);
-        facts->backup.usec = (int64_t) newest.usec;
-        facts->backup.proved = newest.proved;
-        facts->backup.nightly = path_exists("/etc/systemd/system/timers.target.wants/dhetcd-backup.timer") > 0;
+        if (!nights)
+                return -ENOMEM;
+        r = config_load_lenient(NULL, &config);
+        if (r < 0)
+                return r;
+
+        r = backup_store_list(BACKUP_STORE(config), all);
+        if (r < 0)
+                return r;
+
+        good = stored_backups_newest(all, backup_is_good);
+        if (good) {
+                facts->backup.job = good->about.job;
+                facts->backup.usec = (int64_t) good->about.usec;
+                facts->backup.proved = good->about.verified;
+        }
+        facts->backup.nightly = path_exists(ENABLED_TIMERS "/dhetcd-backup.timer") > 0;
+
+        verified = stored_backups_newest(all, backup_is_verified);
+        night = stored_backups_newest(all, backup_is_verified_night);
+        *nights = (NightFacts){
+                .doctor_timer = path_exists(ENABLED_TIMERS "/dhetcd-doctor.timer") > 0,
+                .notifies = outbox_has_recipient(),
+                .undelivered = outbox_count_failed(),
+                .copies_wanted = config->backup_copies,
+                .verified_usec = verified ? verified->about.usec : 0,
+                .last_night = night ? &night->about : NULL,
+        };
+        facts->nights = nights;
+        return 0;
 }
 
 int examine_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_(stored_backups_done) StoredBackups backups = {}; /* the facts borrow from it */
         int r;
 
         r = describe_this_host(c, &facts, reterr);
@@ -140,7 +172,10 @@ int examine_run(const Call *c, json_t **ret, char **reterr) {
         add_open_jobs(&facts);
         add_data_owners(&facts, config);
         add_data_parent(&facts);
-        add_backup(&facts);
+        r = add_backups(&facts, &backups);
+        if (r < 0)
+                return r;
+
         add_root_client(&facts);
         facts.etcd_uid = etcd_uid();
         facts.authority_files =

@@ -42,6 +42,10 @@ MemberCheck check_dead_learner, check_learner_left, check_new_learner, check_pha
 /* peers.c */
 HostCheck check_new_node_paths, check_peers;
 
+/* nights.c */
+ClusterCheck check_backup_verified, check_backup_copies, check_keys_fell, check_second_job_host;
+HostCheck check_notification_set, check_notification_delivered;
+
 /* room.c */
 HostCheck check_backup_room, check_new_node_room;
 MemberCheck check_member_room, check_quota, check_fragmentation;

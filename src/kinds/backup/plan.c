@@ -4,10 +4,23 @@
  * no plan is written, so that nothing is asked of any host where it fails, or its worker dies. */
 
 #include "basic/error.h"
+#include "disk/backup/backup-store.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
+#include "engine/steps/backup.h"
 #include "engine/steps/skeleton.h"
+#include "night.h"
+
+typedef struct BackupOptions {
+        const char *reason;
+} BackupOptions;
+DECLARE_RECORD_PART(BackupOptions, backup_options);
+
+/* clang-format off */
+DEFINE_RECORD(BackupOptions, backup_options,
+        FIELD(reason));
+/* clang-format on */
 
 static int try_list(Work *w, void *userdata, char **reterr) {
         return examine_list_members(w, userdata, reterr);
@@ -51,22 +64,37 @@ static int leave_out_silent(Work *w, Examined *x, char **reterr) {
         return work_set_voters(w);
 }
 
+/* A host that need not make the night's backup is spared the rest of the examination. */
+static int check_members_and_turn(Work *w, Examined *x, char **reterr) {
+        int r;
+
+        r = leave_out_silent(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        if (!streq(OPTIONS(w, backup_options).reason, BACKUP_NIGHTLY))
+                return 0;
+        return night_begin(w, reterr);
+}
+
 static const Examination examination = {
         .moment = MOMENT_BACKUP,
         .flags = EXAMINE_THIS_HOST,
         .list_members = list_members,
         .choose_hosts = choose_voters,
-        .check_members = leave_out_silent,
+        .check_members = check_members_and_turn,
 };
 
 static int save_apply(void *world, char **reterr) {
+        Work *w = world;
         int r;
 
-        r = examine_run(world, reterr);
-        if (r < 0)
+        backup_store_sweep(BACKUP_STORE(w->config)); /* before the free space is measured */
+        r = examine_run(w, reterr);
+        if (r < 0 || w->needless)
                 return r;
 
-        return step_backup.apply(world, reterr);
+        return backup_save(w, OPTIONS(w, backup_options).reason ?: BACKUP_MANUAL, reterr);
 }
 
 static const Step step_save = {
@@ -76,6 +104,6 @@ static const Step step_save = {
         .apply = save_apply,
 };
 
-static const Step *const steps[] = { &step_save };
+static const Step *const steps[] = { &step_save, &step_night_prove, &step_night_copy, &step_night_prune };
 
-const Plan plan_backup = { PLAN_STEPS(steps), .examination = &examination };
+const Plan plan_backup = { PLAN_STEPS(steps), .examination = &examination, .state_free = night_free };

@@ -33,7 +33,8 @@ static const char *describe_sign(const ViewMember *m) {
 
 static void report_found(Work *w, const Examined *x) {
         const HostFacts *f = &x->own;
-        StoredBackup newest;
+        _cleanup_(stored_backups_done) StoredBackups stored = {};
+        const StoredBackup *newest;
         char text[64];
 
         line(w, "Found: this member is %s (%s), its data directory %s has %" PRIu64 " MiB, %s is %s.",
@@ -51,10 +52,11 @@ static void report_found(Work *w, const Examined *x) {
         line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", view_voters_alive(&x->view),
              view_voters(&x->view), view_voters(&x->view) / 2 + 1);
 
-        backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
-        if (newest.usec > 0)
-                line(w, "Found: the newest backup on this host is that of job %s, of %s.", newest.job,
-                     backup_time(newest.usec, text));
+        (void) (backup_store_list(BACKUP_STORE(w->config), &stored) < 0);
+        newest = stored_backups_newest(&stored, backup_is_good);
+        if (newest)
+                line(w, "Found: the newest backup on this host is that of job %s, of %s.", newest->about.job,
+                     backup_time(newest->about.usec, text));
         else
                 line(w, "Found: this host has no backup.");
 }

@@ -13,7 +13,7 @@
 #include "engine/notes.h"
 
 typedef struct VerifyBackupOptions {
-        const char *backup; /* a job of this host, or a file; NULL: the newest */
+        const char *backup; /* a job, or a file; NULL: the newest */
 } VerifyBackupOptions;
 DECLARE_RECORD_PART(VerifyBackupOptions, verify_backup_options);
 
@@ -43,6 +43,15 @@ static int check_package(Work *w, const Backup *b, char **reterr) {
         return 0;
 }
 
+static const char *describe_unchecked(const Backup *b) {
+        if (!b->has_checksum)
+                return ". It is a copied database without a checksum, so damage to its keys and values cannot be "
+                       "detected";
+        if (b->has_manifest && !b->manifest.sums)
+                return ". Its configuration files were not checked: dhetcd 1.1 recorded no checksums of them";
+        return "";
+}
+
 static int summarize(Work *w, const Backup *b, char **reterr) {
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
         char time[64];
@@ -56,9 +65,9 @@ static int summarize(Work *w, const Backup *b, char **reterr) {
 
         return note_summary(w, reterr,
                             "%s was restored into a throwaway etcd and read: %" PRIu64 " KiB of %s, revision %" PRId64
-                            "%s",
-                            b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision,
-                            b->has_manifest ? "" : "; it has no configuration and no passwords");
+                            ", %" PRId64 " keys%s%s",
+                            b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision, b->keys,
+                            b->has_manifest ? "" : "; it has no configuration and no passwords", describe_unchecked(b));
 }
 
 static int prove_apply(void *world, char **reterr) {
@@ -66,14 +75,20 @@ static int prove_apply(void *world, char **reterr) {
         _cleanup_(backup_freep) Backup *b = NULL;
         Work *w = world;
         const char *name = OPTIONS(w, verify_backup_options).backup;
-        StoredBackup newest;
+        _cleanup_(stored_backups_done) StoredBackups stored = {};
         int r;
 
         if (!name) {
-                backup_store_newest(DHETCD_JOBS_DIR, /* proved= */ false, &newest);
-                if (newest.usec == 0)
+                const StoredBackup *newest;
+
+                r = backup_store_list(BACKUP_STORE(w->config), &stored);
+                if (r < 0)
+                        return r;
+
+                newest = stored_backups_newest(&stored, backup_is_good);
+                if (!newest)
                         return fail(reterr, -ENOENT, "this host has no good backup; create one: dhetcd backup");
-                name = newest.job;
+                name = newest->about.job;
         }
 
         r = proof_open_backup(w, name, &b, reterr);

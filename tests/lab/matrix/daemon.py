@@ -23,6 +23,7 @@ HELD_AT = "run.preflight.before-intent"
 ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
              "host.DeliverBackup.",
+             "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 

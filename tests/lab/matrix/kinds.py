@@ -8,6 +8,7 @@ import zlib
 
 from . import contents, daemon, faults, jobs, leaving, maintaining, oracle, points, rehearsal, repair, rescue, restore, stuck
 from .bench import Site
+from .nightly import Nightly
 from .unit import Unit
 
 BY_UNIT = 3  # of so many cases one is asked for as dhetcd-add@ADDRESS
@@ -144,9 +145,9 @@ KINDS = {"": Addition(), "pair": Pair(), "taken": Taken(), "daemon": daemon.Daem
          "stuck": stuck.Stuck(), "repair": repair.Repair(),
          "remove": leaving.Removal(), "replace": leaving.Replacement(), "replace-dead": leaving.DeadReplacement(),
          "defrag": maintaining.Defrag(), "renew": maintaining.Renew(), "renew-expired": maintaining.RenewExpired(),
-         "rehearse": rehearsal.Rehearsal()}
+         "rehearse": rehearsal.Rehearsal(), "nightly": Nightly()}
 OTHERS = ("rescue", "rescue-snapshot", "restore",
-          "stuck", "repair", "remove", "replace", "replace-dead", "rehearse",
+          "stuck", "repair", "remove", "replace", "replace-dead", "rehearse", "nightly",
           "defrag", "renew", "renew-expired")  # with labs of their own
 FAULTS = (*faults.FAULTS, *(f for f in daemon.Daemon.faults if f not in faults.FAULTS))
 SHAPES = {name: make for kind in KINDS.values() for name, make in kind.shapes.items()}

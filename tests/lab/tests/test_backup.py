@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import CONF, REFUSED, SUCCEEDED, LabCase, prepare_operators
+from support import CONF, REFUSED, SUCCEEDED, LabCase, address, prepare_operators
 
 SERVICE = "dhetcd-backup.service"
 
@@ -16,8 +16,9 @@ class Backup(LabCase):
     def listed(self):
         """Each is there as the list says; and no other."""
         found = json.loads(self.dhetcd("--json=short", "backup", "--list").stdout)
+        found = [s for s in found if s["host"] == address(1)]
         on_disk = {f"/{p.relative_to(self.lab.host('dh1').path('/'))}": p.stat()
-                   for p in self.lab.host("dh1").path("/var/lib/dhetcd/jobs").glob("*/etcd.snapshot*")}
+                   for p in self.lab.host("dh1").path("/var/lib/dhetcd").glob("*/*/etcd.snapshot*") if not p.is_symlink()}
         self.assertEqual({s["path"]: s["bytes"] for s in found}, {path: st.st_size for path, st in on_disk.items()})
         self.assertEqual({st.st_mode & 0o777 for st in on_disk.values()}, {0o600} if on_disk else set())
         return [s["job"] for s in found]
@@ -53,11 +54,11 @@ class Backup(LabCase):
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
         enabled = self.lab.exec("dh1", ["systemctl", "is-enabled", "dhetcd-backup.timer"], check=False).stdout
         self.assertEqual(enabled, "disabled\n")
-        jobs = []
+        jobs, manual = [], self.listed()
         for _ in range(3):
             self.lab.exec("dh1", ["systemctl", "start", SERVICE])
             jobs.append(self.newest_job()["job"])
-        self.wait("the oldest is removed", lambda: self.listed() == jobs[1:], 10)
+        self.wait("the oldest is removed", lambda: self.listed() == manual + jobs[1:], 10)
         said = self.lab.exec("dh1", ["journalctl", "--no-pager", "-o", "cat", "-u", SERVICE]).stdout
         self.assertIn(f"Job {jobs[2]}: succeeded", said)
 

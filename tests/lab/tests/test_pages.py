@@ -16,8 +16,9 @@ DOCS = pathlib.Path(__file__).resolve().parents[3] / "contrib" / "docs"
 PAGES = ("installing", "adding-nodes", "backup-and-restore", "when-something-fails")
 PUBLIC_KEY = "/etc/dhetcd/ssh/id_ed25519.pub"
 KEY = "/schema/key-000000"
-# These compile, or are for other systems. test_package builds the package with the first.
-NOT_RUN = {("installing", "Debian 12 and 13", 0), ("installing", "RHEL", 0),
+# These compile, or are for other systems. test_package builds the package with the first, and test_nights runs restic.
+NOT_RUN = {("backup-and-restore", "Outside the cluster", 0), ("backup-and-restore", "Outside the cluster", 1),
+           ("installing", "Debian 12 and 13", 0), ("installing", "RHEL", 0),
            ("installing", "Ubuntu, Debian 11, or from source", 0)}
 
 
@@ -87,7 +88,7 @@ class Pages(LabCase):
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
         self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir=/opt/deephaven/installer"])
         self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
-        self.assertIn("This host has no backups", self.dhetcd("backup", "--list", host="dh2").stdout)
+        self.assertIn("A host's backups are not listed", self.dhetcd("backup", "--list", host="dh2").stderr)
         said = self.type("adding-nodes", "Afterwards", JOB=self.newest_job()["job"])
         for words in ("took no writes for at most", "Left to do: Run the installer", "it tolerates 1 failure",
                       "Nothing is wrong"):
@@ -96,6 +97,7 @@ class Pages(LabCase):
 
     def restore(self):
         self.type("backup-and-restore", "Making backups")
+        self.lab.exec("dh1", ["systemctl", "disable", "--now", "dhetcd-backup.timer"])  # only dh1 has an ssh key
         backup = self.newest_job()["job"]
         self.lab.etcdctl("dh1", "del", KEY)
         self.type("backup-and-restore", "Restoring", JOB=backup)

@@ -244,6 +244,7 @@ class Export(RestoreCase):
         self.lab.exec("dh1", ["install", "-d", "/srv/backups/0badcafe"])  # of an earlier installation
         first = self.backup()
         self.run_dhetcd("backup", f"--export={self.ARCHIVE}")
+        exported = self.newest_job()["job"]
         archive = self.lab.host("dh1").path(self.ARCHIVE)
         self.assertEqual(archive.stat().st_mode & 0o777, 0o600)
         with tarfile.open(archive) as opened:
@@ -252,11 +253,12 @@ class Export(RestoreCase):
             self.assertIn(part, names)
         self.assertIn("was restored into a throwaway etcd", self.run_dhetcd("backup", "--verify", self.ARCHIVE))
 
+        self.run_dhetcd("backup", "--export=/root/second.tar")
         self.lab.exec("dh1", ["sh", "-c", "dhetcd backup --export=- | cat >/root/piped.tar"], timeout=120)
         job = self.newest_job()["job"]
         self.run_dhetcd("backup", "--verify", "/root/piped.tar")
         kept = {p.name for p in self.lab.host("dh1").path("/srv/backups").iterdir()}
-        self.assertTrue({job, "0badcafe"} <= kept and first not in kept, kept)
+        self.assertTrue({first, job, "0badcafe"} <= kept and exported not in kept, kept)
 
         self.lab.exec("dh1", ["install", "-d", TEXTFILES])
         self.lab.exec("dh1", ["systemctl", "restart", "dhetcdd"])  # its sandbox allows the folder only if it exists

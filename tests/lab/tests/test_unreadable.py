@@ -54,7 +54,11 @@ class UnreadableRecords(LabCase):
         self.said("recover", "--takeover", newer, expect=REFUSED)
         self.assertRegex(self.said("show", bad_log), r"Unreadable: .*log\.jsonl: record \d+ is damaged")
         self.assertIn(f"Job {bad_log} is not pruned", self.lab.journal("dh1", "-u", "dhetcdd"))
-        self.assertIn(f"Could not find out whether job {bad_log} has a backup", self.said("backup", "--list"))
+        self.assertIn(f"Could not find out whether job {bad_log} has a backup",
+                      self.as_user("nobody", "dhetcd", "backup", "--list").stderr)
+        catalog = self.said("backup", "--list")
+        for job in (newer, damaged, missing, bad_log):
+            self.assertIn(f"{JOBS}/{job}/etcd.snapshot", catalog)
         kept = {path.parent.name for path in self.lab.host("dh1").path(JOBS).glob("*/etcd.snapshot")}
         self.assertEqual(kept, {newer, damaged, missing, bad_log, newest}, f"{sound} alone is pruned")
 

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "outbox.h"
+
+#include <glob.h>
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/json-util.h"
+#include "basic/names.h"
+
+#define OUTBOX_DIR DHETCD_STATE_DIR "/outbox"
+#define OUTBOX_SPARE_DIR "/run/dhetcd/outbox"
+#define BOTH_DIRS "{" OUTBOX_DIR "," OUTBOX_SPARE_DIR "}"
+#define TEXT_SIZE_MAX (64U * 1024U)
+
+/* clang-format off */
+DEFINE_RECORD(Notification, notification,
+        FIELD(event),
+        FIELD(host),
+        FIELD(text),
+        FIELD_LIST(appeared, finding_record, .empty = EMPTY_OMIT),
+        FIELD_LIST(gone, finding_record, .empty = EMPTY_OMIT));
+/* clang-format on */
+
+/* As in systemd's EnvironmentFile=, blanks around the name and quotes are ignored, and the last line counts. */
+static bool sets_variable(const char *text, const char *name) {
+        bool set = false;
+
+        for (const char *p = text; *p; p += strcspn(p, "\r\n")) {
+                p += strspn(p, " \t\r\n");
+                if (strncmp(p, name, strlen(name)) != 0)
+                        continue;
+                p += strlen(name);
+                p += strspn(p, " \t");
+                if (*p == '=')
+                        set = strspn(p + 1, " \t\"'") < strcspn(p + 1, "\r\n");
+        }
+        return set;
+}
+
+bool outbox_has_recipient(void) {
+        _cleanup_free_ char *text = NULL;
+
+        if (read_file(NOTIFY_CONF, TEXT_SIZE_MAX, /* follow= */ true, &text, NULL) < 0)
+                return false;
+        return sets_variable(text, "MAIL_TO") || sets_variable(text, "WEBHOOK");
+}
+
+static int put_into(const char *dir, const char *name, const char *channel, const char *text) {
+        _cleanup_free_ char *path = format("%s/%s.%s", dir, name, channel);
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        r = mkdir_durable(dir, 0700);
+        if (r < 0)
+                return r;
+
+        return write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
+}
+
+static int put_for_channel(const char *name, const char *channel, const char *text, char **reterr) {
+        int r;
+
+        if (put_into(OUTBOX_DIR, name, channel, text) >= 0)
+                return 1;
+        r = put_into(OUTBOX_SPARE_DIR, name, channel, text);
+        if (r < 0)
+                return fail(reterr, r, "neither " OUTBOX_DIR " nor " OUTBOX_SPARE_DIR " can be written: %s",
+                            strerror(-r));
+        return 1;
+}
+
+int outbox_put(const Notification *n, char **reterr) {
+        _cleanup_free_ char *name = format("%" PRIu64 "-%s", now_real(), n->event), *text = NULL;
+        _cleanup_json_ json_t *json = NULL;
+        Notification signed_copy = *n;
+        char host[256] = "";
+        int r;
+
+        if (!outbox_has_recipient())
+                return 0;
+
+        (void) gethostname(host, sizeof(host) - 1);
+        signed_copy.host = host;
+        json = notification_write(&signed_copy);
+        text = json_to_text(json, JSON_COMPACT);
+        if (!name || !text)
+                return -ENOMEM;
+
+        r = put_for_channel(name, "mail", n->text, reterr);
+        if (r < 0)
+                return r;
+
+        return put_for_channel(name, "webhook", text, reterr);
+}
+
+unsigned outbox_count_failed(void) {
+        _cleanup_(globfree) glob_t found = {};
+
+        return glob(BOTH_DIRS "/*.error", GLOB_BRACE, NULL, &found) == 0 ? (unsigned) found.gl_pathc : 0;
+}
+
+int outbox_withdraw(const char *event, char **reterr) {
+        _cleanup_free_ char *pattern = format(BOTH_DIRS "/*-%s.{mail,webhook}", event);
+        _cleanup_(globfree) glob_t found = {};
+        int result = 0;
+
+        if (!pattern)
+                return -ENOMEM;
+        if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
+                return 0;
+
+        STRV_FOREACH (path, found.gl_pathv) {
+                _cleanup_free_ char *error = format("%s.error", *path), *cause = NULL;
+
+                if (!error)
+                        return -ENOMEM;
+                (void) (read_file(error, TEXT_SIZE_MAX, /* follow= */ false, &cause, NULL) < 0);
+                result = fail_also(reterr, result, -ECOMM, cause ?: "its delivery has not ended");
+                (void) unlink(error);
+                (void) unlink(*path);
+        }
+        return result;
+}

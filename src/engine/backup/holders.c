@@ -1,0 +1,307 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "holders.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/threads.h"
+#include "deephaven/clients/endpoints.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "disk/backup/backup-store.h"
+#include "disk/own-address.h"
+#include "protocol/deadlines.h"
+#include "protocol/host-methods.h"
+#include "remote/host-call.h"
+#include "remote/host-transfer.h"
+
+#define KEEP_COPY_TIMEOUT (900 * USEC_PER_SEC) /* a host moves, reads and syncs the whole copy */
+#define CONFIGURATION_SIZE_MAX ((uint64_t) 128 << 20)
+
+void holders_done(Holders *all) {
+        FOREACH_HOLDER (h, all) {
+                host_client_free(h->client);
+                stored_backups_done(&h->backups);
+                free(h->address);
+                free(h->error);
+        }
+        all->n_items = 0;
+}
+
+static int add_holder(const Work *w, Holders *all, const char *address) {
+        SshOptions ssh = work_ssh_options(w);
+        Holder *added = all->items + all->n_items;
+
+        FOREACH_HOLDER (h, all)
+                if (streq(h->address, address))
+                        return 0;
+        if (all->n_items == HOLDERS_MAX)
+                return 0;
+
+        *added = (Holder){ .address = strdup(address) };
+        if (!added->address)
+                return -ENOMEM;
+        all->n_items++;
+        return host_client_new(address, /* local= */ added == all->items, &ssh, w->cancel_fd, &added->client);
+}
+
+int holders_open(const Work *w, char *const *addresses, Holders *ret) {
+        char own[256];
+        int r;
+
+        r = add_holder(w, ret, host_own_address(own));
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (address, addresses) {
+                if (address_check(*address) < 0 || address_is_local(*address) > 0)
+                        continue;
+                r = add_holder(w, ret, *address);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int list_backups_of(Holder *h, char **reterr) {
+        _cleanup_json_ json_t *answer = NULL;
+        int r;
+
+        r = host_client_call(h->client, HOST_METHOD(ListBackups), json_object(), CALL_TIMEOUT, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        if (stored_backups_read(answer, &h->backups, NULL) < 0)
+                return host_client_bad_answer(h->client, "ListBackups", reterr);
+        FOREACH_ITEM (b, &h->backups, items)
+                if (!job_id_is_valid(b->about.job)) {
+                        stored_backups_done(&h->backups);
+                        return host_client_bad_answer(h->client, "ListBackups", reterr);
+                }
+        return 0;
+}
+
+static void ask_holder(void *item) {
+        Holder *h = item;
+
+        stored_backups_done(&h->backups);
+        if (h->result >= 0)
+                h->result = list_backups_of(h, &h->error);
+}
+
+int holders_ask(Holders *all, char **reterr) {
+        run_in_parallel(ask_holder, all->items, all->n_items, sizeof(Holder));
+        FOREACH_HOLDER (h, all)
+                if (h->result == -ECANCELED || (h->result < 0 && h == all->items))
+                        return fail(reterr, h->result, "%s", error_text(h->error, h->result));
+        return 0;
+}
+
+/* The clients' endpoints count only on a host without a member: they may be other addresses of the same hosts. */
+static int read_member_urls(char ***ret) {
+        _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+
+        if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0 ||
+            cluster_entries_parse(config->initial_cluster ?: "", &entries, NULL) < 0) {
+                (void) (root_client_endpoints(ret, NULL) < 0);
+                return 0;
+        }
+
+        for (size_t i = 0; i < entries->n; i++)
+                if (strv_append(ret, entries->items[i].peer_url) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+int holders_gather(const Work *w, Holders *ret, char **reterr) {
+        _cleanup_strv_ char **urls = NULL, **addresses = NULL;
+        int r;
+
+        r = read_member_urls(&urls);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (url, urls) {
+                char address[ADDRESS_MAX];
+                uint16_t port;
+
+                if (address_from_url(*url, address, &port) >= 0 && strv_append(&addresses, address) < 0)
+                        return -ENOMEM;
+        }
+
+        r = holders_open(w, addresses, ret);
+        if (r < 0)
+                return r;
+
+        return holders_ask(ret, reterr);
+}
+
+/* ---- the catalog ---- */
+
+/* `places` has the index of each backup's entry. */
+static int add_to_catalog(Catalog *c, json_t *places, const Holder *h, const StoredBackup *b) {
+        size_t place = (size_t) json_get_integer(places, b->about.job, (json_int_t) c->n_backups);
+        CatalogEntry *e = c->backups + place;
+
+        if (place == c->n_backups) {
+                c->n_backups++;
+                e->copies = pool_calloc(&c->pool, HOLDERS_MAX + 1, sizeof(char *));
+                if (!e->copies || json_object_set_new(places, b->about.job, json_integer((json_int_t) place)) < 0)
+                        return -ENOMEM;
+        }
+
+        if (!e->host || (e->about.damaged && !b->about.damaged))
+                *e = (CatalogEntry){ .about = b->about, .host = h->address, .path = b->path, .copies = e->copies };
+        if (!b->about.damaged && !strv_contains(e->copies, h->address))
+                ((char **) e->copies)[strv_length(e->copies)] = h->address;
+        return 0;
+}
+
+int holders_to_catalog(Holders *all, Catalog *ret) {
+        _cleanup_json_ json_t *places = json_object();
+        size_t n = 0;
+
+        FOREACH_HOLDER (h, all)
+                n += h->backups.n_items;
+        *ret = (Catalog){};
+        ret->backups = pool_calloc(&ret->pool, n, sizeof(CatalogEntry));
+        ret->hosts = pool_calloc(&ret->pool, all->n_items, sizeof(CatalogHost));
+        if (!ret->backups || !ret->hosts)
+                return -ENOMEM;
+
+        FOREACH_HOLDER (h, all) {
+                ret->hosts[ret->n_hosts++] =
+                        (CatalogHost){ h->address, h->result < 0 ? error_text(h->error, h->result) : NULL };
+                FOREACH_ITEM (b, &h->backups, items)
+                        if (add_to_catalog(ret, places, h, b) < 0)
+                                return -ENOMEM;
+        }
+        return 0;
+}
+
+/* ---- copies ---- */
+
+int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, char **reterr) {
+        _cleanup_json_ json_t *json = manage_backups_request_write(request);
+
+        if (host_call_add(json, &(HostCall){ .job = w->job, .timeout = KEEP_COPY_TIMEOUT }) < 0)
+                return -ENOMEM;
+        return host_client_call(h->client, HOST_METHOD(ManageBackups), TAKE_PTR(json), KEEP_COPY_TIMEOUT + CALL_TIMEOUT,
+                                NULL, reterr);
+}
+
+static int send_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, char **reterr) {
+        _cleanup_json_ json_t *request =
+                store_copy_request_write(&(StoreCopyRequest){ .configuration = configuration });
+        _cleanup_free_ char *path = backup_path_beside(b->path, backup_file_name(configuration));
+        _cleanup_close_ int fd = -EBADF;
+        struct stat st;
+
+        if (!request || !path)
+                return -ENOMEM;
+        fd = open(path, O_RDONLY | O_CLOEXEC);
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", path, strerror(errno));
+
+        const FileTransfer transfer = {
+                .method = HOST_METHOD(StoreCopy),
+                .job = b->about.job,
+                .request = request,
+                .fd = fd,
+                .size = (uint64_t) st.st_size,
+                .timeout = w->config->step_timeout_usec,
+        };
+
+        return host_send_file(h->client, &transfer, reterr);
+}
+
+int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, char **reterr) {
+        int r;
+
+        r = holder_manage(w, h, &(ManageBackupsRequest){ .action = "expect", .backup = b }, reterr);
+        if (r < 0)
+                return r;
+
+        r = send_part_of_copy(w, h, b, /* configuration= */ false, reterr);
+        if (r < 0)
+                return r;
+
+        if (b->has_configuration) {
+                r = send_part_of_copy(w, h, b, /* configuration= */ true, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return holder_manage(w, h, &(ManageBackupsRequest){ .action = "keep", .backup = b }, reterr);
+}
+
+static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, ScratchFile *ret,
+                              char **reterr) {
+        _cleanup_json_ json_t *request =
+                fetch_copy_request_write(&(FetchCopyRequest){ .configuration = configuration });
+        uint64_t size = configuration ? CONFIGURATION_SIZE_MAX : b->about.bytes;
+        int r;
+
+        if (!request)
+                return -ENOMEM;
+        r = scratch_file_open(BACKUP_HOME(w->config), ret, reterr);
+        if (r < 0)
+                return r;
+
+        r = scratch_file_check_room(ret, configuration ? 0 : size, reterr);
+        if (r < 0)
+                return r;
+
+        const FileTransfer transfer = {
+                .method = HOST_METHOD(FetchCopy),
+                .job = b->about.job,
+                .request = request,
+                .fd = ret->fd,
+                .size = size,
+                .timeout = w->config->step_timeout_usec,
+        };
+
+        return host_fetch_file(h->client, &transfer, reterr);
+}
+
+int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, char **reterr) {
+        _cleanup_(scratch_file_done) ScratchFile data = {}, configuration = {};
+        _cleanup_free_ char *name = format("%s:%s", h->address, SHORT(b->path));
+        _cleanup_(backup_freep) Backup *fetched = NULL;
+        int r;
+
+        if (!name)
+                return -ENOMEM;
+
+        work_progress(w, "fetching %s, %" PRIu64 " KiB", name, b->about.bytes >> 10);
+        r = fetch_part_of_copy(w, h, b, /* configuration= */ false, &data, reterr);
+        if (r < 0)
+                return r;
+
+        r = backup_open_fd(data.fd, name, &fetched, reterr);
+        if (r < 0)
+                return r;
+
+        fetched->usec = b->about.usec;
+        fetched->scratch = data;
+        fetched->file = TAKE_PTR(data.path);
+
+        if (b->has_configuration) {
+                r = fetch_part_of_copy(w, h, b, /* configuration= */ true, &configuration, reterr);
+                if (r < 0)
+                        return r;
+
+                r = backup_read_configuration(fetched, configuration.fd, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = backup_check(fetched, b->about.sha256, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(fetched);
+        return 0;
+}

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* ManageBackups: this host's part of a nightly backup. It needs no lock, since it changes only the store of backups. */
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include "basic/config.h"
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "disk/backup/backup-file.h"
+#include "disk/backup/retention.h"
+#include "host/method.h"
+#include "protocol/method-files.h"
+#include "systemd/transient-unit.h"
+#include "systemd/unit-io.h"
+
+#define MIB ((uint64_t) 1 << 20)
+#define WAL_RESERVE (7 * 64 * MIB) /* all the WAL files that etcd keeps */
+#define MARGIN (64 * MIB)
+
+static bool is_on_device(const char *path, dev_t device) {
+        struct stat st;
+
+        return path && (stat(path, &st) < 0 || st.st_dev == device);
+}
+
+static bool may_hold_data(const char *dir) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        struct stat st;
+
+        if (stat(dir, &st) < 0 || config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
+                return true;
+        return is_on_device(config->data_dir, st.st_dev) || is_on_device(config->wal_dir, st.st_dev);
+}
+
+/* Beside its WAL, etcd needs room for a second database when it is defragmented or receives the leader's. */
+static int check_room_for_copy(const char *dir, uint64_t bytes, char **reterr) {
+        uint64_t reserve = may_hold_data(dir) ? WAL_RESERVE + bytes + MARGIN : MARGIN, available;
+        struct statvfs fs;
+
+        if (statvfs(dir, &fs) < 0)
+                return fail(reterr, -errno, "%s cannot be examined: %s", dir, strerror(errno));
+
+        available = (uint64_t) fs.f_bavail * fs.f_frsize;
+        if (available < bytes || available - bytes < reserve)
+                return fail(reterr, -ENOSPC,
+                            "%s has %" PRIu64 " MiB free; the copy takes %" PRIu64 " MiB, and %" PRIu64
+                            " MiB must stay free%s",
+                            dir, available / MIB, bytes / MIB, reserve / MIB, reserve > MARGIN ? " for etcd" : "");
+        return 0;
+}
+
+/* dhetcdd can write only below its state directory, so every copy arrives there. */
+static int expect_copy(const BackupStore *s, const StoredBackup *b, char **reterr) {
+        _cleanup_free_ char *folder = NULL;
+        int r;
+
+        backup_store_sweep(s);
+        r = check_room_for_copy(DHETCD_STATE_DIR, b->about.bytes, reterr);
+        if (r < 0)
+                return r;
+
+        if (s->directory) {
+                r = check_room_for_copy(s->directory, b->about.bytes, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return backup_store_begin(BACKUP_STORE_IN_STATE, b->about.job, &folder, reterr);
+}
+
+static int settle_file(const char *arrival, const char *folder, const char *name, char **reterr) {
+        _cleanup_free_ char *from = format("%s/%s", arrival, name), *to = format("%s/%s", folder, name);
+        _cleanup_close_ int fd = -EBADF;
+        struct stat st;
+        int r;
+
+        if (!from || !to)
+                return -ENOMEM;
+        fd = open(from, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return fail(reterr, -errno, "the copy's %s has not arrived: %s", name, strerror(errno));
+
+        if (streq(from, to))
+                r = fsync_path(to);
+        else
+                r = copy_file_durable(fd, (size_t) st.st_size, to, 0600);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", to, strerror(-r));
+        return 0;
+}
+
+static int complete_copy(const char *arrival, const char *folder, const StoredBackup *b, char **reterr) {
+        _cleanup_free_ char *snapshot = format("%s/" BACKUP_SNAPSHOT, folder);
+        _cleanup_(backup_freep) Backup *copy = NULL;
+        int r;
+
+        if (!snapshot)
+                return -ENOMEM;
+
+        r = settle_file(arrival, folder, BACKUP_SNAPSHOT, reterr);
+        if (r < 0)
+                return r;
+
+        if (b->has_configuration) {
+                r = settle_file(arrival, folder, BACKUP_CONFIGURATION, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = backup_open(snapshot, &copy, reterr);
+        if (r < 0)
+                return r;
+
+        if (copy->bytes != b->about.bytes)
+                return fail(reterr, -EBADMSG, "the copy is incomplete");
+        r = backup_check(copy, b->about.sha256 ?: "", reterr);
+        if (r < 0)
+                return r;
+
+        return backup_store_describe(snapshot, &b->about, reterr);
+}
+
+static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b, char **reterr) {
+        _cleanup_free_ char *arrival = backup_store_partial(BACKUP_STORE_IN_STATE, c->job), *elsewhere = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        StoredBackup present;
+        int r;
+
+        if (!arrival)
+                return -ENOMEM;
+
+        /* The call is a repeated one, or the hosts share their Directory=. No backup is ever replaced. */
+        if (backup_store_find(s, c->job, &pool, &present) >= 0) {
+                if (!streq(present.about.sha256, b->about.sha256))
+                        return fail(reterr, -EEXIST, "another backup has the ID %s", c->job);
+                return 0;
+        }
+
+        if (s->directory) {
+                r = backup_store_begin(s, c->job, &elsewhere, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        CALL_FAILPOINT(c, "received");
+        r = complete_copy(arrival, elsewhere ?: arrival, b, reterr);
+        if (r < 0)
+                return r;
+
+        CALL_FAILPOINT(c, "checked");
+        r = backup_store_commit(s, c->job, reterr);
+        if (r < 0)
+                return r;
+
+        CALL_FAILPOINT(c, "kept");
+        call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "Received a copy of backup %s", c->job);
+        return 0;
+}
+
+static int prune_backups(const Call *c, const Config *config, char **reterr) {
+        const Retention keep = {
+                .days = config->keep_backups,
+                .weeks = config->backup_keep_weeks,
+                .cluster_id = c->request.manage_backups.backup->about.cluster_id,
+                .tonight = c->job,
+                .held = c->request.manage_backups.held,
+        };
+        int r;
+
+        r = retention_apply(BACKUP_STORE(config), &keep, reterr);
+        if (r < 0)
+                return r;
+
+        if (r > 0)
+                call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "Removed %d expired nightly backup%s", r,
+                           r == 1 ? "" : "s");
+        return 0;
+}
+
+/* Repeats the call in a unit that may write the directory. */
+static int run_with_directory(const Call *c, const char *directory, json_t **ret, char **reterr) {
+        static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
+        _cleanup_free_ char *unit = format("dhetcd-host-%s-backups-%d.service", c->job, (int) getpid()),
+                            *optional = format("-%s", directory), *request = NULL;
+        _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE, output = UNIT_IO_NONE;
+        _cleanup_json_ json_t *result = NULL;
+        int r;
+
+        r = host_call_add(c->json, &(HostCall){ .host = c->address });
+        if (r < 0)
+                return r;
+
+        request = json_to_text(c->json, JSON_COMPACT);
+        if (!unit || !optional || !request)
+                return -ENOMEM;
+
+        r = unit_io_open_input(unit, request, &input, reterr);
+        if (r < 0)
+                return r;
+
+        r = unit_io_open_output(unit, &output, reterr);
+        if (r < 0)
+                return r;
+
+        const TransientUnit u = {
+                .name = unit,
+                .description = "Keeping or pruning nightly backups",
+                .type = "oneshot",
+                .argv = (const char *const[]){ program, c->method, NULL },
+                .start_timeout = call_timeout(c),
+                .input = input.path,
+                .output = output.path,
+                .binds_to = "dhetcdd.service",
+                .writable = (char *[]){ (char *) DHETCD_STATE_DIR, optional, NULL },
+        };
+
+        r = transient_unit_run(c->bus, &u, call_timeout(c), NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = method_read_fd(output.fd, &result, reterr);
+        if (r < 0)
+                return r;
+
+        return method_answer(result, ret, reterr);
+}
+
+int manage_backups_run(const Call *c, json_t **ret, char **reterr) {
+        const ManageBackupsRequest *request = &c->request.manage_backups;
+        _cleanup_(config_freep) Config *config = NULL;
+        bool in_unit = c->request.call.host;
+        int r;
+
+        if (!streq(request->backup->about.job, c->job) || !streq(request->backup->about.reason, BACKUP_NIGHTLY))
+                return fail(reterr, -EINVAL, "the backup is not the job's nightly backup");
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        if (config->backup_directory && !in_unit)
+                return run_with_directory(c, config->backup_directory, ret, reterr);
+
+        if (streq(request->action, "expect"))
+                return expect_copy(BACKUP_STORE(config), request->backup, reterr);
+        if (streq(request->action, "keep"))
+                r = keep_copy(c, BACKUP_STORE(config), request->backup, reterr);
+        else if (streq(request->action, "prune"))
+                r = prune_backups(c, config, reterr);
+        else
+                return fail(reterr, -EINVAL, "unknown action '%s'", SHORT(request->action));
+
+        backup_store_discard(BACKUP_STORE_IN_STATE, c->job);
+        backup_store_discard(BACKUP_STORE(config), c->job);
+        return r;
+}

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Whether an installation that relies on timers has a backup that outlives a host, and somebody who is told. */
+
+#include <inttypes.h>
+
+#include "disk/outbox.h"
+#include "inspect/unattended.h"
+#include "subjects.h"
+
+#define HOUR (3600 * USEC_PER_SEC)
+#define UNVERIFIED_MAX (50 * HOUR) /* two nights */
+
+/* A host that does not tell may have the backups. */
+static bool all_hosts_tell(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if (!h->facts.nights)
+                        return false;
+        return true;
+}
+
+static const ViewHost *holder_of_last_night(const View *v) {
+        const ViewHost *holder = NULL;
+
+        FOREACH_VIEW_HOST (h, v) {
+                const BackupDescription *d = h->facts.nights ? h->facts.nights->last_night : NULL;
+
+                if (d && (!holder || d->usec > holder->facts.nights->last_night->usec))
+                        holder = h;
+        }
+        return holder;
+}
+
+void check_backup_verified(Examiner *e) {
+        const ViewHost *newest = view_newest_backup(e->view);
+        uint64_t verified = 0;
+        bool nightly = false;
+        Finding *f;
+
+        if (!view_has_timers(e->view))
+                return;
+        FOREACH_VIEW_HOST (h, e->view) {
+                nightly = nightly || h->facts.backup.nightly;
+                if (h->facts.nights && h->facts.nights->verified_usec > verified)
+                        verified = h->facts.nights->verified_usec;
+        }
+
+        if (verified == 0)
+                f = finding_add(e, NULL, NULL, "no host that answers has a backup that has passed a verification");
+        else if (nightly && newest && (uint64_t) newest->facts.backup.usec > verified + UNVERIFIED_MAX)
+                f = finding_add(e, NULL, NULL,
+                                "the last verified backup is %" PRIu64 " hours older than the newest one",
+                                ((uint64_t) newest->facts.backup.usec - verified) / HOUR);
+        else
+                return;
+        finding_command(f, NULL, "dhetcd backup --nightly");
+}
+
+void check_backup_copies(Examiner *e) {
+        const ViewHost *holder = holder_of_last_night(e->view) ?: view_newest_backup(e->view);
+        const BackupDescription *night;
+        Finding *f;
+
+        if (!holder || !view_has_timers(e->view) || !all_hosts_tell(e->view) ||
+            holder->facts.nights->copies_wanted == 0)
+                return;
+
+        night = holder->facts.nights->last_night;
+        FOREACH_VIEW_HOST (h, e->view)
+                if (night && h != holder && h->facts.nights->last_night &&
+                    streq(h->facts.nights->last_night->job, night->job))
+                        return;
+
+        f = finding_add(e, NULL, NULL,
+                        "backup %s is only on %s. If the backups leave that host in another way, set Copies=0 in the "
+                        "section [backup] of its dhetcd.conf",
+                        shell_word(night ? night->job : holder->facts.backup.job, "?"), holder->address);
+        if (e->view->n_hosts > 1)
+                finding_command(f, NULL, "dhetcd backup --nightly # it says why a host gets no copy");
+}
+
+void check_keys_fell(Examiner *e) {
+        const ViewHost *holder = holder_of_last_night(e->view);
+        const BackupDescription *night = holder ? holder->facts.nights->last_night : NULL;
+        Finding *f;
+
+        if (!night || !night->fell_from)
+                return;
+
+        f = finding_add(e, NULL, NULL,
+                        "the last nightly backup has %" PRId64
+                        " keys, at most half as many as backup %s before it, which is kept",
+                        night->keys, shell_word(night->fell_from, "?"));
+        finding_command(f, NULL, "dhetcd plan restore %s # if the keys were deleted by mistake",
+                        shell_word(night->fell_from, "JOB"));
+}
+
+void check_second_job_host(Examiner *e) {
+        const ViewHost *example = NULL;
+        Finding *f;
+
+        FOREACH_VIEW_HOST (h, e->view) {
+                if (h->this_host || !view_member_at(e->view, h->address))
+                        continue;
+                if (!*h->cannot_reach)
+                        return;
+                example = example ?: h;
+        }
+        if (!example)
+                return;
+
+        f = finding_add(e, NULL, NULL,
+                        "no other member's host reaches all hosts by ssh; for example, %s does not reach %s. If this "
+                        "host is lost, no job can replace it or restore a backup",
+                        example->address, example->cannot_reach);
+        finding_command(f, example->address, "dhetcd doctor # it says what the login lacks");
+}
+
+void check_notification_set(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!host_has_timers(h) || h->facts.nights->notifies)
+                return;
+
+        f = finding_add(e, h->address, NULL,
+                        "a timer of dhetcd is enabled, but " NOTIFY_CONF " sets neither MAIL_TO= nor WEBHOOK=");
+        finding_command(f, h->address, "dhetcd doctor --test-notification # once one of them is set");
+}
+
+void check_notification_delivered(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!h->facts.nights || h->facts.nights->undelivered == 0)
+                return;
+
+        f = finding_add(e, h->address, NULL, "messages whose delivery has failed, and is retried: %u",
+                        h->facts.nights->undelivered);
+        finding_command(f, h->address, "journalctl -e -t dhetcd-notify");
+}

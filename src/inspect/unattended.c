@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "unattended.h"
+
+#include "basic/threads.h"
+#include "protocol/deadlines.h"
+#include "protocol/host-methods.h"
+#include "remote/host-call.h"
+
+#define CERTIFICATES_MAX 1024U
+
+bool host_has_timers(const ViewHost *h) {
+        return h->facts.nights && (h->facts.backup.nightly || h->facts.nights->doctor_timer);
+}
+
+bool view_has_timers(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if (host_has_timers(h))
+                        return true;
+        return false;
+}
+
+typedef struct LoginQuery {
+        const View *view;
+        ViewHost *host;
+        HostClient *client;
+} LoginQuery;
+
+static void ask_for_logins(void *item) {
+        _cleanup_(catalog_done) Catalog reached = {};
+        _cleanup_json_ json_t *answer = NULL;
+        const LoginQuery *q = item;
+
+        if (host_client_call(q->client, HOST_METHOD(TryLogins), json_object(), CALL_TIMEOUT, &answer, NULL) < 0 ||
+            catalog_read(answer, &reached, NULL) < 0)
+                return;
+
+        FOREACH_ITEM (other, &reached, hosts) {
+                const HostFacts *facts = view_facts(q->view, other->address);
+
+                if (other->error && facts && facts->nights)
+                        (void) snprintf(q->host->cannot_reach, ADDRESS_MAX, "%s", other->address);
+        }
+}
+
+int inspect_logins(const InspectedHosts *hosts, View *v) {
+        _cleanup_free_ LoginQuery *queries = calloc(hosts->n_items + 1, sizeof(LoginQuery));
+        size_t n = 0;
+
+        if (!queries)
+                return -ENOMEM;
+        if (!view_has_timers(v))
+                return 0;
+
+        FOREACH_ITEM (h, hosts, items) {
+                ViewHost *host = view_host(v, h->address);
+
+                if (host && !host->this_host && host->facts.nights && view_member_at(v, h->address))
+                        queries[n++] = (LoginQuery){ v, host, h->client };
+        }
+        run_in_parallel(ask_for_logins, queries, n, sizeof(LoginQuery));
+        return 0;
+}
+
+/* ---- figures ---- */
+
+typedef struct EndCollector {
+        DoctorFigures *figures;
+        Pool **pool;
+        const char *host;
+} EndCollector;
+
+static void collect_end(void *userdata, const char *name, int64_t from, int64_t until) {
+        const EndCollector *c = userdata;
+        const char *copy = pool_strdup(c->pool, name);
+
+        FOREACH_ITEM (end, c->figures, certificates)
+                if (streq(end->host, c->host) && streq(end->name, name))
+                        return;
+        if (copy && c->figures->n_certificates < CERTIFICATES_MAX)
+                c->figures->certificates[c->figures->n_certificates++] = (CertificateEnd){ c->host, copy, until };
+}
+
+static bool takes_part_in_job(const HostFacts *facts) {
+        FOREACH_ITEM (job, facts, open_jobs)
+                if (streq(job->state, "running"))
+                        return true;
+        return facts->lock.job;
+}
+
+DoctorFigures *view_doctor_figures(const View *v, Pool **pool) {
+        DoctorFigures *f = pool_calloc(pool, 1, sizeof(DoctorFigures));
+        char **silent = pool_calloc(pool, v->n_hosts + 1, sizeof(char *));
+
+        if (!f || !silent)
+                return NULL;
+        *f = (DoctorFigures){ .silent_hosts = silent, .timers = view_has_timers(v) };
+        f->databases = pool_calloc(pool, v->cluster.n_members, sizeof(DatabaseSize));
+        f->certificates = pool_calloc(pool, CERTIFICATES_MAX, sizeof(CertificateEnd));
+        if (!f->databases || !f->certificates)
+                return NULL;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_answers(m))
+                        f->databases[f->n_databases++] = (DatabaseSize){ member_label(m), m->status.db_size,
+                                                                         m->has_metrics ? m->metrics.quota : 0 };
+
+        FOREACH_VIEW_HOST (h, v) {
+                if (!host_facts_known(&h->facts))
+                        *silent++ = h->address;
+                f->job_runs = f->job_runs || takes_part_in_job(&h->facts);
+                FOREACH_ITEM (c, &h->facts, certificates)
+                        collect_end(&(EndCollector){ f, pool, h->address }, c->file, c->not_before_usec,
+                                    c->not_after_usec);
+        }
+        return f;
+}

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* dhetcd-monitor: the program of the units that report; see dhetcd-monitor(8). It works with an invalid dhetcd.conf, a
+ * full disk and no dhetcdd, since those are among the things to report. */
+
+#include "basic/config.h"
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "doctor-metrics.h"
+#include "finding-news.h"
+#include "remote/manager-call.h"
+#include "systemd/textfile.h"
+#include "systemd/unit-io.h"
+#include "systemd/unit-state.h"
+
+#define REPORTED_FILE DHETCD_STATE_DIR "/reported.json"
+#define REPORTED_SPARE_FILE UNIT_IO_DIR "/reported.json" /* while the disk is full */
+#define EXAMINE_TIMEOUT (180 * USEC_PER_SEC)
+#define BUSY_TRIES 6U
+#define BUSY_SECONDS 10U
+
+static int send_notification(sd_bus *bus, const Notification *n, char **reterr) {
+        int r;
+
+        r = outbox_put(n, reterr);
+        if (r <= 0)
+                return r;
+
+        /* If the start fails, dhetcd-outbox.timer finds the message. */
+        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL, NULL, "ss",
+                                  OUTBOX_UNIT, "replace");
+        return 1;
+}
+
+/* ---- the doctor ---- */
+
+static int report_findings(sd_bus *bus, const DoctorAnswer *answer, char **reterr) {
+        _cleanup_(reported_done) Reported before = {}, after = {};
+        _cleanup_(notification_done) Notification news = {};
+        int r;
+
+        if (reported_load(REPORTED_SPARE_FILE, &before, NULL) < 0)
+                (void) (reported_load(REPORTED_FILE, &before, NULL) < 0);
+
+        r = finding_news(&before, answer, &after, &news);
+        if (r < 0)
+                return r;
+
+        if (r > 0) {
+                fputs(news.text, stdout);
+                r = send_notification(bus, &news, reterr);
+                if (r <= 0) /* without a recipient it stays news */
+                        return r;
+        }
+
+        if (reported_save(REPORTED_FILE, &after, NULL) < 0)
+                return reported_save(REPORTED_SPARE_FILE, &after, reterr);
+        return unlink_durable(REPORTED_SPARE_FILE);
+}
+
+static int ask_doctor(sd_bus *bus, DoctorAnswer *ret, char **reterr) {
+        for (unsigned tries = 1;; tries++) {
+                int r = manager_call(bus, "Examine", EXAMINE_TIMEOUT, doctor_answer_type(), ret, reterr);
+
+                if (r != -EBUSY || tries == BUSY_TRIES)
+                        return r;
+                sleep(BUSY_SECONDS);
+        }
+}
+
+static int monitor_doctor(sd_bus *bus, const Config *config, char **reterr) {
+        _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
+        _cleanup_free_ char *why = NULL, *metrics = NULL;
+        int r;
+
+        r = ask_doctor(bus, &answer, &why);
+        metrics = doctor_metrics_format(r < 0 ? NULL : &answer);
+        textfile_publish(bus, config->textfile_directory, "dhetcd-doctor.prom", metrics);
+        if (r >= 0)
+                return report_findings(bus, &answer, reterr);
+
+        FindingRecord failure = {
+                .id = DOCTOR_FAILED,
+                .severity = "error",
+                .cause = "The doctor cannot examine the installation",
+                .evidence = error_text(why, r),
+        };
+
+        return report_findings(bus, &(DoctorAnswer){ .findings = &failure, .n_findings = 1 }, reterr);
+}
+
+/* ---- a unit that has failed ---- */
+
+/* A unit that has followed its job to the end has the status "Job ID: STATE: …". dhetcdd has reported that job. */
+static bool is_end_of_job(const char *status) {
+        int length = 0;
+
+        (void) sscanf(status, "Job %*8[0-9a-f]: %*[a-z-]:%n", &length);
+        return length > 0;
+}
+
+static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *text = NULL;
+        const char *status;
+
+        (void) (unit_read_state(bus, unit, &state, NULL) < 0);
+        status = state.status_text ?: "";
+        if (is_end_of_job(status))
+                return 0;
+
+        if (streq(unit, "dhetcd-backup.service"))
+                textfile_publish_backup_result(bus, config->textfile_directory, false);
+
+        text = format("%s has failed%s%s\n\nSee: journalctl -e -u '%s'\n", unit, *status ? ": " : "", status, unit);
+        if (!text)
+                return -ENOMEM;
+        return send_notification(bus, &(Notification){ .event = "unit-failed", .text = text }, reterr);
+}
+
+static int run_monitor(int argc, char *argv[], char **reterr) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(config_freep) Config *config = NULL;
+        int r;
+
+        if (argc == 4 && streq(argv[1], "publish"))
+                return textfile_install_staged(argv[2], argv[3]);
+
+        r = config_load_lenient(NULL, &config);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_open_system(&bus);
+        if (r < 0)
+                return fail(reterr, r, "The system bus is unreachable: %s", strerror(-r));
+
+        if (argc == 2 && streq(argv[1], "doctor"))
+                return monitor_doctor(bus, config, reterr);
+        if (argc == 3 && streq(argv[1], "failed"))
+                return monitor_failure(bus, config, argv[2], reterr);
+        return fail(reterr, -EINVAL, "Usage: dhetcd-monitor doctor | failed UNIT | publish DIRECTORY FILE");
+}
+
+int main(int argc, char *argv[]) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = run_monitor(argc, argv, &why);
+        if (r < 0) {
+                fprintf(stderr, "%s\n", error_text(why, r));
+                return EXIT_FAILURE;
+        }
+        return EXIT_SUCCESS;
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "finding-news.h"
+
+#include "basic/string-util.h"
+
+/* clang-format off */
+DEFINE_RECORD(Reported, reported,
+        FIELD_LIST(findings, finding_record),
+        FIELD(put_off));
+/* clang-format on */
+
+/* The evidence is no part of a finding's identity: it has figures that change all the time. */
+static bool has_finding(const FindingRecord *list, size_t n, const FindingRecord *f) {
+        for (size_t i = 0; i < n; i++)
+                if (streq(list[i].id, f->id) && streq(list[i].host, f->host) && streq(list[i].severity, f->severity))
+                        return true;
+        return false;
+}
+
+/* A finding that could not be looked for is not gone. */
+static bool was_looked_for(const DoctorAnswer *now, const FindingRecord *f) {
+        if (streq(f->id, DOCTOR_FAILED))
+                return true;
+        if (!now->figures)
+                return false;
+        if (f->host)
+                return !strv_contains(now->figures->silent_hosts, f->host);
+        if (strncmp(f->id ?: "", "backup-", strlen("backup-")) == 0 || streq(f->id, "single-job-host"))
+                return strv_length(now->figures->silent_hosts) == 0;
+        return true;
+}
+
+static bool may_wait(const Reported *before, const DoctorAnswer *now, const Notification *news) {
+        FOREACH_ITEM (f, news, appeared)
+                if (streq(f->id, "cluster-split"))
+                        return false;
+        return now->figures && now->figures->job_runs && !before->put_off;
+}
+
+static void write_finding_title(FILE *out, const FindingRecord *f) {
+        fprintf(out, "%s (%s%s%s)", f->cause ?: "?", f->id ?: "?", f->host ? " on " : "", f->host ?: "");
+}
+
+static char *describe_news(const Notification *news, size_t remaining) {
+        size_t size, changes = news->n_appeared + news->n_gone;
+        _cleanup_free_ char *text = NULL;
+        FILE *out = open_memstream(&text, &size);
+
+        if (!out)
+                return NULL;
+
+        fputs(news->n_appeared > 0 ? "Problem: " : "Resolved: ", out);
+        write_finding_title(out, news->n_appeared > 0 ? news->appeared : news->gone);
+        if (changes > 1)
+                fprintf(out, ", and %zu more", changes - 1);
+        fputc('\n', out);
+
+        FOREACH_ITEM (f, news, appeared) {
+                fprintf(out, "\nNew %s: ", f->severity ?: "finding");
+                write_finding_title(out, f);
+                fprintf(out, "\n  seen: %s\n", f->evidence ?: "?");
+                if (f->command)
+                        fprintf(out, "  fix%s%s: %s\n", f->where ? " on " : "", f->where ?: "", f->command);
+        }
+        FOREACH_ITEM (f, news, gone) {
+                fputs("\nNo longer found: ", out);
+                write_finding_title(out, f);
+                fputc('\n', out);
+        }
+        fprintf(out, "\nOpen findings: %zu; see: dhetcd doctor\n", remaining);
+
+        if (fclose(out) != 0)
+                return NULL;
+        return TAKE_PTR(text);
+}
+
+int finding_news(const Reported *before, const DoctorAnswer *now, Reported *ret_after, Notification *ret) {
+        *ret = (Notification){ .event = "findings" };
+        *ret_after = (Reported){};
+        ret->appeared = pool_calloc(&ret->pool, now->n_findings, sizeof(FindingRecord));
+        ret->gone = pool_calloc(&ret->pool, before->n_findings, sizeof(FindingRecord));
+        ret_after->findings =
+                pool_calloc(&ret_after->pool, before->n_findings + now->n_findings, sizeof(FindingRecord));
+        if (!ret->appeared || !ret->gone || !ret_after->findings)
+                return -ENOMEM;
+
+        FOREACH_ITEM (f, now, findings) {
+                if (streq(f->severity, "note"))
+                        continue;
+                ret_after->findings[ret_after->n_findings++] = *f;
+                if (!has_finding(before->findings, before->n_findings, f))
+                        ret->appeared[ret->n_appeared++] = *f;
+        }
+        FOREACH_ITEM (f, before, findings) {
+                if (has_finding(now->findings, now->n_findings, f))
+                        continue;
+                if (was_looked_for(now, f))
+                        ret->gone[ret->n_gone++] = *f;
+                else
+                        ret_after->findings[ret_after->n_findings++] = *f;
+        }
+        if (ret->n_appeared + ret->n_gone == 0)
+                return 0;
+
+        if (may_wait(before, now, ret)) {
+                ret_after->findings = before->findings;
+                ret_after->n_findings = before->n_findings;
+                ret_after->put_off = true;
+                return 0;
+        }
+
+        ret->text = pool_take(&ret->pool, describe_news(ret, ret_after->n_findings));
+        return ret->text ? 1 : -ENOMEM;
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "catalog.h"
+
+#include "basic/string-util.h"
+
+/* clang-format off */
+DEFINE_RECORD(BackupDescription, backup_description,
+        FIELD(job, .required = true),
+        FIELD(kind),
+        FIELD(reason, .required = true),
+        FIELD(made_by),
+        FIELD(cluster_id),
+        FIELD(usec, .required = true),
+        FIELD(revision, .empty = EMPTY_OMIT),
+        FIELD(keys, .absent = -1, .empty = EMPTY_NULL),
+        FIELD(bytes),
+        FIELD(sha256),
+        FIELD(verified),
+        FIELD(damaged),
+        FIELD(fell_from),
+        FIELD(held));
+
+DEFINE_RECORD(StoredBackup, stored_backup,
+        FIELD_RECORD(about, backup_description, .required = true),
+        FIELD(path, .required = true),
+        FIELD(age_usec),
+        FIELD(has_configuration));
+
+DEFINE_RECORD(StoredBackups, stored_backups,
+        FIELD_LIST(items, stored_backup, .key = "backups"),
+        FIELD(has_turn));
+
+DEFINE_RECORD(CatalogEntry, catalog_entry,
+        FIELD_RECORD(about, backup_description, .flat = true),
+        FIELD(host),
+        FIELD(path),
+        FIELD(copies));
+
+DEFINE_RECORD(CatalogHost, catalog_host,
+        FIELD(address, .required = true),
+        FIELD(error, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(Catalog, catalog,
+        FIELD_LIST(backups, catalog_entry),
+        FIELD_LIST(hosts, catalog_host, .required = true));
+/* clang-format on */
+
+bool backup_is_good(const BackupDescription *d) {
+        if (d->damaged || d->fell_from || streq(d->reason, BACKUP_REPLACED))
+                return false;
+        return d->verified || !streq(d->reason, BACKUP_UNKNOWN);
+}
+
+bool backup_is_verified(const BackupDescription *d) {
+        return d->verified && !streq(d->reason, BACKUP_REPLACED);
+}
+
+bool backup_is_verified_night(const BackupDescription *d) {
+        return d->verified && streq(d->reason, BACKUP_NIGHTLY);
+}
+
+StoredBackup *stored_backups_find(const StoredBackups *list, const char *job) {
+        FOREACH_ITEM (b, list, items)
+                if (streq(b->about.job, job))
+                        return b;
+        return NULL;
+}
+
+const StoredBackup *stored_backups_newest(const StoredBackups *list, bool (*wanted)(const BackupDescription *d)) {
+        for (size_t i = list->n_items; i > 0; i--)
+                if (wanted(&list->items[i - 1].about))
+                        return list->items + i - 1;
+        return NULL;
+}

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include <systemd/sd-bus.h>
+
+#include "basic/record.h"
+
+/* Calls a method of org.dhetcd1.Manager that takes no arguments, and reads its answer into a record with a pool. A
+ * ProbeFailure is an error. Nobody is asked for a password. Returns -EBUSY if too many checks are running. */
+int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret,
+                 char **reterr) _must_check_;

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "basic/string-util.h"
+#include "monitor/finding-news.h"
+#include "test-util.h"
+
+static FindingRecord room = { .id = "room-low", .severity = "warning", .host = "10.0.0.2", .cause = "No room" };
+static const Reported nothing, told = { .findings = &room, .n_findings = 1 };
+static const DoctorFigures quiet, busy = { .job_runs = true };
+
+static void assert_news(const Reported *before, FindingRecord *found, const DoctorFigures *figures, const char *words,
+                        size_t remembered) {
+        const DoctorAnswer now = { .findings = found, .n_findings = found != NULL, .figures = figures };
+        _cleanup_(notification_done) Notification news = {};
+        _cleanup_(reported_done) Reported after = {};
+
+        assert_int_equal(finding_news(before, &now, &after, &news), words != NULL);
+        assert_int_equal(after.n_findings, remembered);
+        if (words)
+                assert_non_null(strstr(news.text, words));
+}
+
+static void test_once(void **state) {
+        assert_news(&nothing, &room, &quiet, "Problem: No room (room-low on 10.0.0.2)\n", 1);
+        assert_news(&told, &room, &quiet, NULL, 1);
+        assert_news(&told, NULL, &quiet, "Resolved: No room", 0);
+        assert_news(&nothing, &(FindingRecord){ .id = "x", .severity = "note" }, &quiet, NULL, 0);
+}
+
+static void test_unknown_is_not_gone(void **state) {
+        assert_news(&told, NULL, &(DoctorFigures){ .silent_hosts = (char *[]){ (char *) room.host, NULL } }, NULL, 1);
+        assert_news(&told, &(FindingRecord){ .id = DOCTOR_FAILED }, NULL, "Problem", 2);
+}
+
+static void test_during_a_job(void **state) {
+        assert_news(&nothing, &room, &busy, NULL, 0);
+        assert_news(&(Reported){ .put_off = true }, &room, &busy, "Problem", 1);
+        assert_news(&nothing, &(FindingRecord){ .id = "cluster-split" }, &busy, "Problem", 1);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_once),
+                cmocka_unit_test(test_unknown_is_not_gone),
+                cmocka_unit_test(test_during_a_job),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}
