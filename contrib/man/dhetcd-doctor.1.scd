@@ -29,7 +29,7 @@ the exit code. The job is refused while another one is running or queued. Needs 
 
 With *--json=*, the output is an array of objects with *id*, *severity* ("error": it does not work; "warning": it will stop
 working; "note": for information), *host* (or null), *cause*, *evidence*, *command*, *where* (the host to run the command
-on; null for this one) and *fixable*.
+on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 
 *host-silent*
 	A host cannot be examined. The evidence has ssh's own message.

@@ -6,8 +6,9 @@ dhetcd-json - what dhetcd prints with --json=
 
 # DESCRIPTION
 
-With *--json=*, a verb that succeeds prints one JSON value to standard output. Error messages go to standard error, and
-standard output may then be empty.
+With *--json=*, a verb that succeeds prints one JSON value to standard output. Error messages go to standard error. A
+verb that fails without any of the values below prints an object with those messages as *error*, and with *next*. Standard
+output stays empty after an invalid option.
 
 *list*
 	An array of the jobs, each with *job*, *nodes*, *state*, *text*, *position*, *queued_usec*, *ended_usec* and *host*, the
@@ -59,6 +60,23 @@ standard output may then be empty.
 *cnf show*, *cnf check*, *cnf add* and *cnf remove*
 	An object with *path*, *nodes*, *host_key*, *generated* and *findings*; an array of the findings; an object with *path*, *changed*, *diff*
 	and *backup*. A node has *n*, *name*, *host*, *route*, *etcd*, *roles*, *addresses*, and the reason in *unresolved* where it has none.
+
+# NEXT COMMANDS
+
+A job, a plan, a finding and an error have *next*: the commands that their message advises, in its order. The array is empty if
+the message has none, as for a mistyped address. After a refused rollback, a job has the commands of that refusal.
+
+*command*
+	A line for root's shell. A word in capitals, such as NEW, has to be replaced. It lacks *--yes*.
+
+*host*
+	The address of the host to type it on; null for the host that answered.
+
+*text*
+	The words that go with it, often a condition: "If it is permanently lost".
+
+The commands are often alternatives, and some give up data. They are taken from the message, which may quote file names, logs
+and other hosts. Show them to a person; a program should run only those that it knows.
 
 # SEE ALSO
 

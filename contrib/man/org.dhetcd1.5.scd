@@ -141,6 +141,19 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	name), *queued_usec*, *ended_usec*, *state*, *text*, *cancel*, *revert*, *why_revert*, *recover*, *without*, *position*,
 	*unit*, *reason* (or null), *steps*, *backup* (or null), *cluster_id* (or null) and *hosts*.
 
+	*next* has the commands that the job advises; see *dhetcd-json*(5).
+
+	*uid* and *user* are the account that made the call, which is root for a unit. *requested_by* is for the audit: *unit* is
+	the service that made the call, and *user* the person; either may be null. The person is the caller, the owner of the login
+	session after *sudo*, whoever made the schedule, or the operator whom _60-dhetcd.rules_ has allowed to start the unit within
+	the last 30 seconds. No person is known when root or a timer starts a unit. Of units that are started together, the record
+	names the first and the journal each. *taken_over_by* is the same for a takeover. Jobs of releases before 1.2.0 have neither.
+
+	Once a rollback was requested, *own_end* keeps the job's *state*, *text* and *ended_usec*, and *rollbacks* has the last 20
+	requests, each with *requested_by*, *force*, *queued_usec*, *ended_usec*, *state* and *text* (both null until it ends). While a
+	rollback runs, and after it has taken effect, the job's *state*, *text* and *ended_usec* are the rollback's. After a refused
+	one they are the job's own, *reason* has the cause, and nobody is notified.
+
 	A step has *step*, *state* ("running", "done", "skipped", "failed", "undoing" or "undone"), *started_usec*, *ended_usec*,
 	*undo_usec*, *undone_usec*, *why*, and *hosts*, which maps each host that the step changes to the SHA-256 of its files
 	before the step. The backup has *path*, *bytes*, *revision* (it may also contain later writes), *sha256* and *usec*, the

@@ -141,6 +141,7 @@ char *time_to_string(uint64_t usec, const char *how);
 int print_json(const json_t *v); /* as --json= says; an exit code */
 /* Prints a JSON object with one string member. */
 int print_json_string(const char *key, const char *value);
+bool json_was_printed(void);
 /* Whether the person at the terminal types "yes". */
 bool asked_yes(const char *question);
 /* Confirms an irreversible action. Returns EXIT_DONE with --yes, or if the user at the terminal agrees. */

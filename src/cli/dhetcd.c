@@ -12,6 +12,7 @@
 #include "command-line.h"
 #include "help.h"
 #include "job-names.h"
+#include "json-failure.h"
 #include "kinds/kinds.h"
 #include "node-names.h"
 #include "pager.h"
@@ -346,8 +347,11 @@ int main(int argc, char **argv) {
                 k = show_help(argv[optind]);
         else if (args.version)
                 puts("dhetcd " DHETCD_VERSION);
-        else
+        else {
+                json_failure_begin();
                 k = run_verb(argc - optind, argv + optind);
+                json_failure_end(k);
+        }
         errno = 0; /* an earlier write may be the one that failed */
         if (pager_terminal(STDOUT_FILENO) == STDOUT_FILENO && k == EXIT_DONE &&
             (fflush(stdout) == EOF || ferror(stdout)) && errno != EPIPE) {

@@ -370,10 +370,12 @@ static int print_end(Follow *f) {
                 if (client_open(&bus) == EXIT_DONE && client_get_job(bus, f->job, &job, &v) == EXIT_DONE)
                         (void) print_json(v);
         } else if ((!f->end_shown && !args.quiet) || args.unit) {
-                if (shows_lines() && !f->any_line && client_open(&bus) == EXIT_DONE &&
-                    client_get_job(bus, f->job, &job, &v) == EXIT_DONE)
+                if (shows_lines() && client_open(&bus) == EXIT_DONE &&
+                    client_get_job(bus, f->job, &job, &v) == EXIT_DONE && !f->any_line)
                         job_left_to_do(&job, say_field, NULL);
                 say(line ?: f->end);
+                if (!job.record.revert)
+                        job_rollbacks(&job, say_field, NULL);
         }
         if (args.unit)
                 (void) sd_notifyf(0, "STATUS=%s", line ?: f->end);

@@ -87,18 +87,35 @@ void job_left_to_do(const JobView *job, JobField on_field, void *userdata) {
         }
 }
 
+void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
+        FOREACH_ITEM (rollback, &job->record, rollbacks) {
+                _cleanup_free_ char *who = requester_to_string(&rollback->requested_by);
+                _cleanup_free_ char *when = time_to_string(rollback->queued_usec, TIME_ZONE);
+                _cleanup_free_ char *line =
+                        format("%s, by %s%s: %s", when ?: "?", who ?: "?", rollback->force ? ", with --force" : "",
+                               rollback->end.text ?: job->record.text);
+
+                if (line)
+                        on_field(userdata, "Rollback", line);
+        }
+}
+
 void job_fields(const JobView *job, JobField on_field, void *userdata) {
+        const RecordedEnd *end =
+                job->record.own_end ?: &(RecordedEnd){ .text = job->record.text, .ended_usec = job->record.ended_usec };
+        const Requester requester = job_order_requester(&job->record.order);
         const struct {
                 const char *name;
                 char *value; /* owned */
         } fields[] = {
-                { job->record.ended_usec > 0 ? "Result" : "Now", copy_or_null(job->record.text) },
+                { end->ended_usec > 0 ? "Result" : "Now", copy_or_null(end->text) },
                 { "Unreadable", streq(job->record.state, "unreadable") ? NULL : copy_or_null(job->unreadable) },
                 { "Nodes", strv_join(job->record.order.nodes, " ") },
-                { "Requested by", copy_or_null(job->record.order.user) },
+                { "Requested by", requester_to_string(&requester) },
+                { "Taken over by", requester_to_string(job->record.taken_over_by ?: &(Requester){}) },
                 { "Done by dhetcd", copy_or_null(job->release) },
                 { "Queued", time_to_string(job->record.order.queued_usec, TIME_ZONE) },
-                { "Ended", time_to_string(job->record.ended_usec, TIME_ZONE) },
+                { "Ended", time_to_string(end->ended_usec, TIME_ZONE) },
                 { "Options", options_to_string(job->record.order.options) },
                 { "Cluster ID", copy_or_null(job->cluster_id) },
                 { "Members before", members_to_string(job, /* after= */ false) },
@@ -110,5 +127,6 @@ void job_fields(const JobView *job, JobField on_field, void *userdata) {
                         on_field(userdata, fields[i].name, fields[i].value);
                 free(fields[i].value);
         }
+        job_rollbacks(job, on_field, userdata);
         job_left_to_do(job, on_field, userdata);
 }

@@ -17,3 +17,4 @@ char *job_change(const FileChange *change);
 char *job_host(const JobView *job, const char *address);
 /* Of those fields, only what the job has left for the operator. */
 void job_left_to_do(const JobView *job, JobField on_field, void *userdata);
+void job_rollbacks(const JobView *job, JobField on_field, void *userdata);

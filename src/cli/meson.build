@@ -7,6 +7,7 @@ cli_sources = files(
   'job-names.c',
   'job-text.c',
   'journal-follow.c',
+  'json-failure.c',
   'live.c',
   'node-names.c',
   'offers.c',

@@ -90,7 +90,14 @@ char *time_to_string(uint64_t usec, const char *how) {
         return strdup(text);
 }
 
+static bool json_printed;
+
+bool json_was_printed(void) {
+        return json_printed;
+}
+
 int print_json(const json_t *v) {
+        json_printed = true;
         if (json_dumpf(v, stdout, JSON_ENCODE_ANY | (args.json == JSON_PRETTY ? JSON_INDENT(2) : JSON_COMPACT)) < 0)
                 return client_fail(-EIO);
         putchar('\n');

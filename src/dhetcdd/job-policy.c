@@ -146,8 +146,7 @@ static JobState rollback_ending(const Job *j, const JobResult *result, char **re
                 return JOB_ROLLED_BACK;
         case TXN_SUCCEEDED:
         case TXN_FAILED:
-                *ret_text = format("the job stays in effect, because the rollback was refused: %s",
-                                   result->reason ?: "see its journal");
+                *ret_text = format("the rollback was refused: %s", result->reason ?: "see its journal");
                 return result->state == TXN_FAILED ? JOB_FAILED : JOB_SUCCEEDED;
         default:
                 *ret_text = format("%s; when the cause is fixed, run \"dhetcd recover %s\"", result->reason ?: "stuck",

@@ -14,11 +14,20 @@
 #include "basic/string-util.h"
 #include "kinds/kinds.h"
 
+/* clang-format off */
+DEFINE_RECORD(JobAudit, job_audit,
+        FIELD_RECORD(requested_by, requester),
+        FIELD_RECORD(taken_over_by, requester),
+        FIELD_RECORD(own_end, recorded_end),
+        FIELD_LIST(rollbacks, job_rollback, .empty = EMPTY_OMIT));
+/* clang-format on */
+
 Job *job_free(Job *j) {
         if (!j)
                 return NULL;
         strv_free(j->nodes);
         json_decref(j->options);
+        job_audit_done(&j->audit);
         free(j->user);
         free(j->text);
         free(j->taken_over_from);
@@ -72,6 +81,69 @@ int job_set_text(Job *j, const char *text) {
         return 0;
 }
 
+/* Stores a copy, so `audit` may point into the present one. */
+static int set_audit(Job *j, const JobAudit *audit) {
+        _cleanup_json_ json_t *json = job_audit_write(audit);
+        JobAudit copy;
+        int r;
+
+        if (!json)
+                return -ENOMEM;
+
+        r = job_audit_read(json, &copy, NULL);
+        if (r < 0)
+                return r;
+
+        job_audit_done(&j->audit);
+        j->audit = copy;
+        return 0;
+}
+
+int job_set_requester(Job *j, const Requester *by) {
+        return set_audit(j, &(JobAudit){ .requested_by = by });
+}
+
+/* Keeps the first `n` rollbacks, as far as there is room, and appends one. */
+static int set_last_rollback(Job *j, JobAudit audit, size_t n, const JobRollback *last) {
+        JobRollback list[JOB_ROLLBACKS_MAX];
+        size_t count = 0;
+
+        for (size_t i = n < JOB_ROLLBACKS_MAX ? 0 : n + 1 - JOB_ROLLBACKS_MAX; i < n; i++)
+                list[count++] = audit.rollbacks[i];
+        list[count++] = *last;
+
+        audit.rollbacks = list;
+        audit.n_rollbacks = count;
+        return set_audit(j, &audit);
+}
+
+int job_add_rollback(Job *j, const Requester *by, bool force) {
+        RecordedEnd own = { .state = job_state_to_string(j->state), .text = j->text, .ended_usec = j->ended_usec };
+        JobRollback rollback = { .requested_by = *by, .force = force, .queued_usec = now_real() };
+        JobAudit audit = j->audit;
+
+        if (!audit.own_end)
+                audit.own_end = &own;
+        return set_last_rollback(j, audit, audit.n_rollbacks, &rollback);
+}
+
+int job_close_rollback(Job *j, JobState state, const char *text) {
+        _cleanup_free_ char *limited = NULL;
+        size_t n = j->audit.n_rollbacks;
+        JobRollback last;
+
+        if (n == 0 || j->audit.rollbacks[n - 1].end.state)
+                return 0;
+
+        limited = text_limit(text, JOB_TEXT_MAX, /* printable= */ true);
+        if (!limited)
+                return -ENOMEM;
+
+        last = j->audit.rollbacks[n - 1];
+        last.end = (RecordedEnd){ .state = job_state_to_string(state), .text = limited, .ended_usec = now_real() };
+        return set_last_rollback(j, j->audit, n - 1, &last);
+}
+
 JobRecord job_to_record(const Job *j) {
         return (JobRecord){
                 .order.job = j->id,
@@ -80,6 +152,7 @@ JobRecord job_to_record(const Job *j) {
                 .order.options = j->options,
                 .order.uid = j->uid,
                 .order.user = j->user,
+                .order.requested_by = j->audit.requested_by,
                 .order.queued_usec = j->queued_usec,
                 .ended_usec = j->ended_usec,
                 .state = job_state_to_string(j->state),
@@ -91,6 +164,10 @@ JobRecord job_to_record(const Job *j) {
                 .stuck_text = j->stuck_text,
                 .recover = j->recover,
                 .without = j->without,
+                .taken_over_by = j->audit.taken_over_by,
+                .own_end = j->audit.own_end,
+                .rollbacks = j->audit.rollbacks,
+                .n_rollbacks = j->audit.n_rollbacks,
         };
 }
 
@@ -115,6 +192,13 @@ static int copy_optional(const char *s, char **ret) {
 int job_from_record(const JobRecord *record, Job **ret, char **reterr) {
         _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
         const JobOrder *order = &record->order;
+        const JobAudit audit = {
+                .requested_by = order->requested_by,
+                .taken_over_by = record->taken_over_by,
+                .own_end = record->own_end,
+                .rollbacks = record->rollbacks,
+                .n_rollbacks = record->n_rollbacks,
+        };
 
         if (!j)
                 return -ENOMEM;
@@ -142,7 +226,7 @@ int job_from_record(const JobRecord *record, Job **ret, char **reterr) {
             copy_optional(order->user, &j->user) < 0 ||
             copy_optional(record->taken_over_from, &j->taken_over_from) < 0 ||
             copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
-            copy_optional(record->stuck_text, &j->stuck_text) < 0)
+            copy_optional(record->stuck_text, &j->stuck_text) < 0 || set_audit(j, &audit) < 0)
                 return -ENOMEM;
 
         *ret = TAKE_PTR(j);

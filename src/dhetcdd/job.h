@@ -15,6 +15,18 @@
 
 #define JOB_TEXT_MAX (16U * 1024U) /* of each; what is longer is cut */
 
+#define JOB_ROLLBACKS_MAX 20U /* older ones are only in the journal */
+
+/* Who asked for what, as in JobRecord. */
+typedef struct JobAudit {
+        Pool *pool;
+        const Requester *requested_by, *taken_over_by;
+        const RecordedEnd *own_end;
+        const JobRollback *rollbacks;
+        size_t n_rollbacks;
+} JobAudit;
+DECLARE_RECORD(JobAudit, job_audit);
+
 typedef struct Job {
         char id[JOB_ID_DIGITS + 1];
         const JobKind *kind;
@@ -24,6 +36,7 @@ typedef struct Job {
         char *user;                       /* its name; NULL where that is not known */
         uint64_t queued_usec, ended_usec; /* CLOCK_REALTIME */
         uint64_t wait_timeout_usec;       /* 0: for ever; kept in options as "wait-timeout" */
+        JobAudit audit;
         JobState state;
         char *text;
         bool cancel; /* asked to go back; survives a restart of the daemon */
@@ -50,6 +63,12 @@ Job *job_free(Job *j);
 DEFINE_CLEANUP(Job *, job_free)
 
 int job_set_text(Job *j, const char *text) _must_check_;
+
+int job_set_requester(Job *j, const Requester *by) _must_check_; /* of a new job */
+
+/* Add a rollback to the record of a finished job, and its end. The latter does nothing unless one is open. */
+int job_add_rollback(Job *j, const Requester *by, bool force) _must_check_;
+int job_close_rollback(Job *j, JobState state, const char *text);
 
 bool job_nodes_are_valid(char *const *nodes); /* 1 to JOB_NODES_MAX addresses */
 

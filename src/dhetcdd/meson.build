@@ -18,6 +18,7 @@ dhetcdd_sources = files(
   'host/host-part.c',
   'host/host-process.c',
   'host/host-prune.c',
+  'manager/caller.c',
   'manager/context.c',
   'manager/dispatcher.c',
   'manager/gather.c',

@@ -107,9 +107,13 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_strv_ char **hazards = NULL;
         _cleanup_free_ char *why = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        NextCommands next = {};
         int r;
 
         r = forecast_or_refuse(w, &cluster, &forecast, &why);
+        if (r < 0 && next_commands_parse(&next, &pool, why) < 0)
+                return -ENOMEM;
 
         for (size_t i = 0; i < json_array_size(w->reporter.warnings); i++)
                 if (strv_append(&hazards, json_string_value(json_array_get(w->reporter.warnings, i))) < 0)
@@ -120,6 +124,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .forecast = r < 0 ? NULL : &forecast,
                 .refused = r < 0,
                 .cause = r < 0 ? error_text(why, r) : NULL,
+                .next = next,
                 .nodes = request->nodes,
                 .hazards = hazards,
         });
@@ -140,6 +145,9 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
                 return -ENOMEM;
         for (const Finding *f = findings->first; f; f = f->next)
                 answer.findings[answer.n_findings++] = finding_to_record(f);
+        FOREACH_ITEM (finding, &answer, findings)
+                if (finding_record_set_next(finding, &answer.pool) < 0)
+                        return -ENOMEM;
 
         if (h) {
                 backup = (NewestBackup){

@@ -8,7 +8,7 @@
 
 typedef struct EngineOptions {
         const char *old, *job;
-        bool wait, move_data_aside, force;
+        bool wait, move_data_aside;
         int64_t wait_timeout;
         uint64_t deadline;
 } EngineOptions;
@@ -20,7 +20,6 @@ DEFINE_RECORD(EngineOptions, engine_options,
         FIELD(job),
         FIELD(wait, .absent = true),
         FIELD(move_data_aside, .key = "move-data-aside"),
-        FIELD(force),
         FIELD(wait_timeout, .key = "wait-timeout", .absent = -1),
         FIELD(deadline));
 /* clang-format on */
@@ -75,7 +74,6 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
         request->ends_job = options.job;
         request->wait = options.wait;
         request->move_data_aside = options.move_data_aside || config->move_data_aside;
-        request->force = options.force;
         request->wait_timeout = options.wait_timeout >= 0 ? (uint64_t) options.wait_timeout : config->wait_timeout_usec;
         request->deadline = options.deadline;
 

@@ -19,7 +19,8 @@ static int load_config(Work *w, char **reterr) {
         return 0;
 }
 
-static int load_order(Work *w, const JobOrder *order, PlanLookup lookup, const char *source, char **reterr) {
+static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const char *source, char **reterr) {
+        const JobOrder *order = &record->order;
         const JobKind *kind;
         Request *request;
         int r;
@@ -41,13 +42,14 @@ static int load_order(Work *w, const JobOrder *order, PlanLookup lookup, const c
         if (r < 0)
                 return r;
 
+        request->force = job_record_forces(record);
         w->request = request;
         return plan_expand(w->plan, strv_length(request->nodes), &w->steps);
 }
 
 int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, char **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
-        _cleanup_(job_order_done) JobOrder order = {};
+        _cleanup_(job_record_done) JobRecord record = {};
         _cleanup_free_ char *path = NULL;
         int r;
 
@@ -63,13 +65,13 @@ int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, cha
         if (!w->job || !w->dir || !path)
                 return -ENOMEM;
 
-        r = job_order_load(path, &order, reterr);
+        r = job_record_load(path, &record, reterr);
         if (r == -ENOENT)
                 return fail(reterr, r, "%s does not exist", path);
         if (r < 0)
                 return r;
 
-        r = load_order(w, &order, lookup, path, reterr);
+        r = load_order(w, &record, lookup, path, reterr);
         if (r < 0)
                 return r;
 
@@ -91,7 +93,7 @@ int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, in
         if (!w->reporter.warnings || !w->dir)
                 return -ENOMEM;
 
-        r = load_order(w, order, lookup, "the request", reterr);
+        r = load_order(w, &(JobRecord){ .order = *order }, lookup, "the request", reterr);
         if (r < 0)
                 return r;
 

@@ -4,6 +4,7 @@
 /* The result of a check, as dhetcd-doctor(1) describes it. */
 
 #include "basic/record.h"
+#include "next-command.h"
 
 /* What "doctor --fix" needs. Each check sets its own members. */
 typedef struct FindingFix {
@@ -23,5 +24,9 @@ typedef struct FindingRecord {
         const char *command, *where; /* NULL: there is no command; it is for this host */
         bool fixable;
         const FindingFix *fix;
+        NextCommands next;
 } FindingRecord;
 DECLARE_RECORD(FindingRecord, finding_record);
+
+/* Fills in `next` from the other members. */
+int finding_record_set_next(FindingRecord *finding, Pool **pool) _must_check_;

@@ -20,6 +20,21 @@ JobState job_state_from_string(const char *s) {
 }
 
 /* clang-format off */
+DEFINE_RECORD(Requester, requester,
+        FIELD(user, .empty = EMPTY_NULL),
+        FIELD(unit, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(RecordedEnd, recorded_end,
+        FIELD(state, .empty = EMPTY_NULL),
+        FIELD(text, .empty = EMPTY_NULL),
+        FIELD(ended_usec));
+
+DEFINE_RECORD(JobRollback, job_rollback,
+        FIELD_RECORD(requested_by, requester),
+        FIELD(force),
+        FIELD(queued_usec),
+        FIELD_RECORD(end, recorded_end, .flat = true));
+
 DEFINE_RECORD(JobOrder, job_order,
         FIELD(job),
         FIELD(kind),
@@ -27,6 +42,7 @@ DEFINE_RECORD(JobOrder, job_order,
         FIELD(options),
         FIELD(uid, .absent = -1, .empty = EMPTY_OMIT),
         FIELD(user),
+        FIELD_RECORD(requested_by, requester),
         FIELD(queued_usec));
 
 DEFINE_RECORD(JobRecord, job_record,
@@ -40,5 +56,46 @@ DEFINE_RECORD(JobRecord, job_record,
         FIELD(why_revert),
         FIELD(stuck_text),
         FIELD(recover),
-        FIELD(without));
+        FIELD(without),
+        FIELD_RECORD(taken_over_by, requester),
+        FIELD_RECORD(own_end, recorded_end),
+        FIELD_LIST(rollbacks, job_rollback, .empty = EMPTY_OMIT));
 /* clang-format on */
+
+char *requester_to_string(const Requester *requester) {
+        if (requester->user && requester->unit)
+                return format("%s through %s", requester->user, requester->unit);
+        return copy_or_null(requester->user ?: requester->unit);
+}
+
+static const JobRollback *last_rollback(const JobRecord *record) {
+        return record->n_rollbacks > 0 ? record->rollbacks + record->n_rollbacks - 1 : NULL;
+}
+
+Requester job_order_requester(const JobOrder *order) {
+        return order->requested_by ? *order->requested_by : (Requester){ .user = order->user };
+}
+
+Requester job_record_requester(const JobRecord *record) {
+        const JobRollback *rollback = last_rollback(record);
+
+        if (record->revert)
+                return rollback ? rollback->requested_by : (Requester){};
+        if (record->taken_over_by)
+                return *record->taken_over_by;
+        return job_order_requester(&record->order);
+}
+
+bool job_record_forces(const JobRecord *record) {
+        const JobRollback *rollback = last_rollback(record);
+
+        if (record->revert && rollback)
+                return rollback->force;
+        return json_is_true(json_object_get(record->order.options, "force"));
+}
+
+const char *job_record_last_words(const JobRecord *record) {
+        const JobRollback *rollback = last_rollback(record);
+
+        return rollback && rollback->end.text ? rollback->end.text : record->text;
+}

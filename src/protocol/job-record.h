@@ -27,6 +27,32 @@ static inline bool job_state_is_open(JobState s) {
         return s == JOB_QUEUED || s == JOB_RUNNING;
 }
 
+/* Who asked for something. */
+typedef struct Requester {
+        const char *user; /* NULL: no person is known */
+        const char *unit; /* the service that made the call, or NULL */
+} Requester;
+DECLARE_RECORD_PART(Requester, requester);
+
+/* Returns "alice", "dhetcd-backup.service" or "alice through dhetcd-add@dh2.service"; NULL if neither is known. The
+ * caller frees it. */
+char *requester_to_string(const Requester *requester);
+
+typedef struct RecordedEnd {
+        const char *state, *text; /* NULL until the end */
+        uint64_t ended_usec;
+} RecordedEnd;
+DECLARE_RECORD_PART(RecordedEnd, recorded_end);
+
+/* A request to roll back a finished job. */
+typedef struct JobRollback {
+        Requester requested_by;
+        bool force;
+        uint64_t queued_usec;
+        RecordedEnd end;
+} JobRollback;
+DECLARE_RECORD_PART(JobRollback, job_rollback);
+
 /* What was requested. Every host of the job keeps a copy, from which it can take the job over. */
 typedef struct JobOrder {
         Pool *pool;
@@ -34,8 +60,9 @@ typedef struct JobOrder {
         const char *kind;
         char *const *nodes;
         const json_t *options; /* by name; the kind's traits list them */
-        int64_t uid;           /* -1: unknown */
+        int64_t uid;           /* the account that made the call, root for a unit; -1: unknown */
         const char *user;
+        const Requester *requested_by; /* NULL before 1.2.0 */
         uint64_t queued_usec;
 } JobOrder;
 DECLARE_RECORD(JobOrder, job_order);
@@ -53,5 +80,20 @@ typedef struct JobRecord {
         const char *stuck_text;
         bool recover;
         const char *without;
+        const Requester *taken_over_by;
+        const RecordedEnd *own_end;   /* how the job itself ended, once a rollback was requested */
+        const JobRollback *rollbacks; /* oldest first */
+        size_t n_rollbacks;
 } JobRecord;
 DECLARE_RECORD(JobRecord, job_record);
+
+Requester job_order_requester(const JobOrder *order);
+
+/* Returns who asked for the present work: for the rollback that runs, else for the takeover, else for the job. */
+Requester job_record_requester(const JobRecord *record);
+
+/* Returns whether the present work was requested with --force. */
+bool job_record_forces(const JobRecord *record);
+
+/* Returns the newest result: that of a rollback that has ended, else the job's text. */
+const char *job_record_last_words(const JobRecord *record);

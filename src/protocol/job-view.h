@@ -5,6 +5,7 @@
 
 #include "job-notes.h"
 #include "job-record.h"
+#include "next-command.h"
 
 typedef struct JobStep {
         const char *step;
@@ -30,6 +31,7 @@ typedef struct JobView {
         const char *unit;
         const char *unreadable; /* why one of the job's records cannot be read */
         const char *reason;
+        NextCommands next;
         JobStep *steps;
         size_t n_steps;
         const BackupNote *backup;

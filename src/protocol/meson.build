@@ -14,6 +14,7 @@ protocol_sources = files(
   'job-view.c',
   'membership-record.c',
   'method-files.c',
+  'next-command.c',
   'probe.c',
   'proof.c',
   'roster.c',

@@ -54,6 +54,7 @@ DEFINE_RECORD(PlanAnswer, plan_answer,
         FIELD_RECORD(cluster, cluster_status, .empty = EMPTY_NULL),
         FIELD_RECORD(forecast, forecast, .flat = true),
         FIELD(refused),
+        FIELD_RECORD(next, next_commands, .flat = true),
         FIELD(cause, .empty = EMPTY_NULL),
         FIELD(nodes, .required = true),
         FIELD(hazards));

@@ -89,6 +89,7 @@ typedef struct PlanAnswer {
         const Forecast *forecast;     /* valid unless the job would be refused */
         bool refused;
         const char *cause;
+        NextCommands next;
         char *const *nodes;
         char *const *hazards;
 } PlanAnswer;

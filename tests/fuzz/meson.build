@@ -19,6 +19,7 @@ if get_option('fuzz')
     'known-hosts' : [[], remote, []],
     'last-words' : [[], remote, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
+    'next-command' : [[], protocol, []],
     'package' : [[], disk, []],
     'survey' : [[], inspect, []],
   }

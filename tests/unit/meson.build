@@ -38,6 +38,7 @@ else
     'known-hosts' : [[], remote],
     'live' : [['../../src/cli/live.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/metrics.c'], [traits, txn, disk, systemd]],
+    'next-command' : [[], protocol],
     'package' : [[], disk],
     'pager' : [['../../src/cli/pager.c'], basic],
     'plan' : [[], kinds],

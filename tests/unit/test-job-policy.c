@@ -146,7 +146,7 @@ static void test_ending(void **state) {
                 { { TXN_FORWARD }, JOB_STUCK, "dhetcd recover " ID, .cancel = true },
                 { { TXN_ROLLED_BACK }, JOB_ROLLED_BACK, "removed from the cluster: 10.0.0.2", .revert = true },
                 { { TXN_SUCCEEDED, "no quorum" }, JOB_SUCCEEDED, "rollback was refused: no quorum", .revert = true },
-                { { TXN_FAILED }, JOB_FAILED, "stays in effect", .revert = true },
+                { { TXN_FAILED }, JOB_FAILED, "rollback was refused", .revert = true },
                 { { TXN_FAILED, "a check", .went_back = true },
                   JOB_FAILED,
                   "cluster: 10.0.0.2; a check",

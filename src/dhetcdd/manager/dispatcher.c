@@ -70,8 +70,11 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reaso
         end_displaced(s, j, log);
         if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
                 schedules_end(s->bus, j->nodes);
-        if (state == JOB_SUCCEEDED || state == JOB_FAILED) /* a rollback, if there was one, has ended */
+        if (j->revert && (state == JOB_SUCCEEDED || state == JOB_FAILED)) {
                 j->revert = false;
+                if (!result.went_back)
+                        return job_end_refused_rollback(s, j, state, text ?: "the rollback was refused");
+        }
         job_end(s, j, state, text ?: job_state_to_string(state));
 }
 

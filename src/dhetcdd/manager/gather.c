@@ -157,14 +157,14 @@ void gather_begin(Gather *g, Job *j) {
         j->gathers = !gathering_job(g) && arm_gather_timer(g, GATHER_USEC) >= 0;
 }
 
-int gather_join(Gather *g, const JobRequest *q, uid_t uid, Job **ret, char **reterr) {
+int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, char **reterr) {
         _cleanup_strv_ char **nodes = NULL;
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ char *text = NULL, *who = requester_to_string(&caller->requester);
         Job *j = gathering_job(g);
         int r = 0;
 
         remember_instance(g, q);
-        if (!q->gather || !j || j->uid != uid || !json_equal(j->options, q->options) ||
+        if (!q->gather || !j || j->uid != caller->uid || !json_equal(j->options, q->options) ||
             strv_length(j->nodes) + strv_length(q->nodes) > JOB_NODES_MAX)
                 return 0;
         nodes = strv_copy(j->nodes);
@@ -182,7 +182,7 @@ int gather_join(Gather *g, const JobRequest *q, uid_t uid, Job **ret, char **ret
         if (r < 0)
                 return r;
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id },
-                  "Job %s: the job now also includes etcd node %s, at the request of %s", j->id, text, j->user ?: "?");
+                  "Job %s: the job now also includes etcd node %s, at the request of %s", j->id, text, who ?: "?");
         *ret = j;
         return 1;
 }

@@ -4,6 +4,7 @@
 
 #include "basic/error.h"
 #include "basic/event.h"
+#include "caller.h"
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/v0/v0-records.h"
 #include "lost-hosts.h"
@@ -12,14 +13,14 @@
 #include "transitions.h"
 #include "view-methods.h"
 
-static int add_job(Manager *m, const JobRequest *q, uid_t uid, Job **ret, char **reterr) {
+static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **ret, char **reterr) {
         _cleanup_(job_freep) Job *owned = NULL;
         int r;
 
-        r = job_new(q->kind, q->nodes, q->options, uid, &owned);
+        r = job_new(q->kind, q->nodes, q->options, caller->uid, &owned);
         if (r < 0)
                 return r;
-        r = job_enqueue(&m->store, owned, reterr);
+        r = job_enqueue(&m->store, owned, &caller->requester, reterr);
         if (r < 0)
                 return r;
         *ret = TAKE_PTR(owned);
@@ -42,20 +43,20 @@ static int admit(const JobStore *s, const JobRequest *q, char **reterr) {
 }
 
 static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, char **reterr) {
-        uid_t uid;
+        _cleanup_(caller_done) Caller caller = {};
         int r;
 
         r = job_request_check_backup_path(message, q, reterr);
         if (r < 0)
                 return r;
-        r = polkit_caller_uid(message, &uid);
+        r = caller_identify(message, &caller);
         if (r < 0)
                 return r;
         r = job_request_window(q->options, reterr);
         if (r < 0)
                 return r;
 
-        r = gather_join(&m->gather, q, uid, ret, reterr);
+        r = gather_join(&m->gather, q, &caller, ret, reterr);
         if (r != 0)
                 return r;
 
@@ -66,7 +67,7 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         if (r < 0)
                 return r;
 
-        return add_job(m, q, uid, ret, reterr);
+        return add_job(m, q, &caller, ret, reterr);
 }
 
 int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus_message_handler_t self,
@@ -160,10 +161,9 @@ static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) 
 }
 
 int manager_method_rollback_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_free_ char *user = NULL, *why = NULL;
+        _cleanup_(caller_done) Caller caller = {};
         Manager *m = userdata;
         int r, force;
-        uid_t uid;
         Job *j;
 
         r = manager_find_job(m, message, &j, error);
@@ -180,14 +180,11 @@ int manager_method_rollback_job(sd_bus_message *message, void *userdata, sd_bus_
         r = refuse_rollback(m, j, error);
         if (r < 0)
                 return r;
-        r = polkit_caller_uid(message, &uid);
+        r = caller_identify(message, &caller);
         if (r < 0)
                 return r;
-        user = user_name(uid);
-        why = user ? format("requested by %s", user) : NULL;
-        if (!why || json_object_set_new(j->options, "force", json_boolean(force)) < 0)
-                return -ENOMEM;
-        r = job_request_rollback(&m->store, j, why);
+
+        r = job_request_rollback(&m->store, j, &caller.requester, force);
         if (r < 0)
                 return r;
         return sd_bus_reply_method_return(message, NULL);
@@ -278,6 +275,7 @@ int manager_method_recover_all(sd_bus_message *message, void *userdata, sd_bus_e
 
 int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_(caller_done) Caller caller = {};
         _cleanup_free_ char *text = NULL;
         Manager *m = userdata;
         const Job *known;
@@ -300,7 +298,11 @@ int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_err
         if (r != 0)
                 return r;
 
-        r = takeover_request(&m->store, id, &text);
+        r = caller_identify(message, &caller);
+        if (r < 0)
+                return r;
+
+        r = takeover_request(&m->store, id, &caller.requester, &text);
         if (r < 0)
                 return manager_set_error(error, r, error_text(text, r));
 

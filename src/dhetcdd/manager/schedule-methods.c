@@ -4,6 +4,7 @@
 
 #include "basic/record-array.h"
 #include "basic/time-of-day.h"
+#include "caller.h"
 #include "dhetcdd/job-policy.h"
 #include "disk/add-timer.h"
 #include "kinds/kinds.h"
@@ -119,7 +120,8 @@ int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_er
 }
 
 /* The job belongs to whoever scheduled it, and its window begins now. */
-static int enqueue_scheduled(JobStore *s, const Schedule *schedule, Job **ret, char **reterr) {
+static int enqueue_scheduled(JobStore *s, const Schedule *schedule, const char *unit, Job **ret, char **reterr) {
+        _cleanup_free_ char *user = user_name(schedule->uid);
         _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
         _cleanup_(job_freep) Job *j = NULL;
         int r;
@@ -138,7 +140,7 @@ static int enqueue_scheduled(JobStore *s, const Schedule *schedule, Job **ret, c
         r = job_new(job_kind_from_string(SCHEDULED_KIND), schedule->nodes, options, schedule->uid, &j);
         if (r < 0)
                 return r;
-        r = job_enqueue(s, j, reterr);
+        r = job_enqueue(s, j, &(Requester){ .user = user, .unit = unit }, reterr);
         if (r < 0)
                 return r;
 
@@ -148,6 +150,7 @@ static int enqueue_scheduled(JobStore *s, const Schedule *schedule, Job **ret, c
 
 int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
+        _cleanup_(caller_done) Caller caller = {};
         _cleanup_free_ char *why = NULL;
         const ScheduleEntry *entry;
         Manager *m = userdata;
@@ -165,7 +168,11 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "The schedule of %s cannot be read: %s",
                                          entry->schedule.nodes[0], entry->unreadable ?: "its date is invalid");
 
-        r = enqueue_scheduled(&m->store, &entry->schedule, &j, &why);
+        r = caller_identify(message, &caller);
+        if (r < 0)
+                return r;
+
+        r = enqueue_scheduled(&m->store, &entry->schedule, caller.requester.unit, &j, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
 

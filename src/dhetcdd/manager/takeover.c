@@ -27,7 +27,7 @@ int takeover_read_plan(const char *job, PortablePlan *ret, char **reterr) {
 }
 
 /* Returns -EINVAL if the job has ended on this host. */
-static int make_job(const PortablePlan *plan, Job **ret, char **reterr) {
+static int make_job(const PortablePlan *plan, const Requester *by, Job **ret, char **reterr) {
         JobRecord record = { .order = plan->job, .state = job_state_to_string(JOB_RUNNING) };
         _cleanup_(host_lock_done) HostLock lock = {};
         _cleanup_free_ char *text = NULL;
@@ -49,6 +49,7 @@ static int make_job(const PortablePlan *plan, Job **ret, char **reterr) {
 
         text = format("taking it over from %s", lock.coordinator);
         record.text = text;
+        record.taken_over_by = by;
         record.taken_over_from = lock.coordinator;
         r = job_from_record(&record, ret, reterr);
         if (r < 0)
@@ -129,7 +130,7 @@ static int check_no_record(const JobStore *s, const char *id, char **reterr) {
         return 0;
 }
 
-static int begin_takeover(JobStore *s, const char *id, char **reterr) {
+static int begin_takeover(JobStore *s, const char *id, const Requester *by, char **reterr) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         Job *known = job_queue_find(&s->queue, id);
         _cleanup_(job_freep) Job *j = NULL;
@@ -141,7 +142,7 @@ static int begin_takeover(JobStore *s, const char *id, char **reterr) {
         r = takeover_read_plan(id, &plan, reterr);
         if (r < 0)
                 return r;
-        r = make_job(&plan, &j, reterr);
+        r = make_job(&plan, by, &j, reterr);
         if (r < 0)
                 return r;
         if (known) /* a takeover that was refused */
@@ -173,7 +174,7 @@ static int resume_known_job(JobStore *s, Job *j, char **reterr) {
         return 0;
 }
 
-int takeover_request(JobStore *s, const char *id, char **reterr) {
+int takeover_request(JobStore *s, const char *id, const Requester *by, char **reterr) {
         Job *known = job_queue_find(&s->queue, id), *running = job_queue_running(&s->queue);
         int r = known ? resume_known_job(s, known, reterr) : 1;
 
@@ -183,5 +184,5 @@ int takeover_request(JobStore *s, const char *id, char **reterr) {
         if (running)
                 return fail(reterr, -EBUSY, "Job %s is running on this host; cancel it first: dhetcd cancel %s",
                             running->id, running->id);
-        return begin_takeover(s, id, reterr);
+        return begin_takeover(s, id, by, reterr);
 }

@@ -28,6 +28,8 @@ void job_end(JobStore *s, Job *j, JobState state, const char *text) {
 
         if (state == JOB_STUCK) /* a host that was not booted since dhetcd was installed has not started it yet */
                 start_recovery_timer(s->bus);
+        else
+                (void) job_close_rollback(j, state, text);
         j->ended_usec = now_real();
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
         log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, &(EventContext){ .job = j->id },
@@ -40,7 +42,23 @@ void job_end(JobStore *s, Job *j, JobState state, const char *text) {
         store_wake(s);
 }
 
-int job_enqueue(JobStore *s, Job *j, char **reterr) {
+void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const char *text) {
+        if (!j->audit.own_end) /* dhetcd 1.1.0 began the rollback, and has overwritten the job's end. */
+                return job_end(s, j, state, text);
+
+        (void) job_close_rollback(j, JOB_REFUSED, text);
+        free(TAKE_PTR(j->why_revert));
+        free(TAKE_PTR(j->stuck_text));
+        j->ended_usec = j->audit.own_end->ended_usec;
+
+        log_event(endings[state].kind, endings[state].priority, &(EventContext){ .job = j->id },
+                  "Job %s is unchanged, because %s", j->id, text);
+        store_set_job(s, j, state, j->audit.own_end->text ?: "");
+        store_wake(s);
+}
+
+int job_enqueue(JobStore *s, Job *j, const Requester *by, char **reterr) {
+        _cleanup_free_ char *who = requester_to_string(by);
         _cleanup_free_ char *what = job_phrase(j->kind->doing, j->nodes);
         int r, k;
 
@@ -48,6 +66,9 @@ int job_enqueue(JobStore *s, Job *j, char **reterr) {
                 return -ENOMEM;
         if (job_queue_open(&s->queue) >= JOB_QUEUE_OPEN_MAX)
                 return fail(reterr, -EXFULL, "%u jobs are already queued; see \"dhetcd list\"", JOB_QUEUE_OPEN_MAX);
+        r = job_set_requester(j, by);
+        if (r < 0)
+                return r;
         r = job_set_text(j, "queued");
         if (r < 0)
                 return r;
@@ -66,7 +87,7 @@ int job_enqueue(JobStore *s, Job *j, char **reterr) {
                 return r;
 
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id }, "Job %s: %s, requested by %s", j->id,
-                  what, j->user ?: "?");
+                  what, who ?: "?");
         store_report_job(s, j);
         store_wake(s);
         return 0;
@@ -85,20 +106,28 @@ void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) 
         store_wake(s);
 }
 
-int job_request_rollback(JobStore *s, Job *j, const char *why) {
-        _cleanup_free_ char *copy = text_limit(why, JOB_TEXT_MAX, false), *text = format("rolling back: %s", why);
+int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
+        _cleanup_free_ char *who = requester_to_string(by);
+        _cleanup_free_ char *why = format("requested by %s", who ?: "?");
+        _cleanup_free_ char *text = format("rolling back: requested by %s", who ?: "?");
+        int r;
 
-        if (!copy || !text)
+        if (!why || !text)
                 return -ENOMEM;
+
+        r = job_add_rollback(j, by, force);
+        if (r < 0)
+                return r;
+
         free(j->why_revert);
-        j->why_revert = TAKE_PTR(copy);
+        j->why_revert = TAKE_PTR(why);
         free(j->stuck_text);
         j->stuck_text = NULL;
         j->revert = true;
         j->attempts = 0;
         j->ended_usec = 0;
         log_event(EVENT_JOB_REVERTING, LOG_WARNING, &(EventContext){ .job = j->id }, "Job %s is being rolled back: %s",
-                  j->id, why);
+                  j->id, j->why_revert);
         store_set_job(s, j, JOB_RUNNING, text);
         store_wake(s);
         return 0;

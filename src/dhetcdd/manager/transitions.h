@@ -6,10 +6,13 @@
 
 #include "store.h"
 
-int job_enqueue(JobStore *s, Job *j, char **reterr) _must_check_; /* takes the job over on success */
+/* Takes the job over on success. */
+int job_enqueue(JobStore *s, Job *j, const Requester *by, char **reterr) _must_check_;
 void job_end(JobStore *s, Job *j, JobState state, const char *text);
 
 /* For a stuck job. With `retry` it is tried only briefly, as the timer does. `without` may name a host to leave out. */
 void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without);
 
-int job_request_rollback(JobStore *s, Job *j, const char *why) _must_check_; /* of a job that has succeeded */
+/* For a finished job. After a refusal the job has its own state, text and end again. */
+int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) _must_check_;
+void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const char *text);

@@ -117,6 +117,10 @@ int manager_method_get_job(sd_bus_message *message, void *userdata, sd_bus_error
         if (r < 0)
                 return r;
 
+        r = next_commands_parse(&view.next, &view.pool, job_record_last_words(&view.record));
+        if (r < 0)
+                return r;
+
         json = job_view_to_json(&view);
         return manager_reply_json(message, json);
 }

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""What a job's record tells an auditor, and what a failure tells a program."""
+
+import json
+import unittest
+
+from support import REFUSED, SUCCEEDED, LabCase, address
+from dhlab.operator import Operator
+
+UNIT = f"dhetcd-add@{address(2)}.service"
+
+
+class Audit(LabCase):
+    lab_options = {"hosts": 2, "members": 1, "keys": 30, "switches": {"ca": "same"},
+                   "meson_options": ["-Dfailpoints=true"]}
+    seconds = 15
+
+    def test_1_requesters(self):
+        self.lab.exec("dh1", ["useradd", "--groups", "dhetcd", "alice"])
+        self.assertEqual(self.as_user("alice", "systemctl", "start", UNIT).returncode, 0)
+        type(self).added = self.newest_job()
+        self.assertEqual(self.added["requested_by"], {"user": "alice", "unit": UNIT})
+        self.assertIn(f"Requested by: alice through {UNIT}\n", self.dhetcd("show", self.added["job"]).stdout)
+
+        # Neither the earlier start nor a line from another account than polkit's names the person.
+        self.as_user("alice", "logger", "--tag=dhetcd-polkit", f"The start of {UNIT} was requested by bob")
+        self.lab.exec("dh1", ["systemctl", "start", UNIT], timeout=120)
+        self.assertEqual(self.newest_job()["requested_by"], {"user": None, "unit": UNIT})
+        self.assertIn(f"requested by {UNIT}\n", self.lab.journal("dh1", "-u", "dhetcdd"))
+
+    def test_2_next_commands(self):
+        for argv, command in ((("show", "0123abcd"), "dhetcd list"), (("plan", "remove", address(9)), "dhetcd cluster"),
+                              (("remove", "--yes", address(9)), "dhetcd cluster")):
+            done = self.dhetcd(*argv, "--json=short")
+            self.assertEqual(done.returncode, REFUSED, done.stderr)
+            self.assertEqual(json.loads(done.stdout)["next"], [{"command": command, "host": None, "text": "see"}])
+
+    def test_3_rollbacks(self):
+        job, operator = self.added["job"], Operator(self.lab)
+        own_end = {key: self.added[key] for key in ("state", "text", "ended_usec")}
+        self.lab.exec("dh2", ["sh", "-c", "echo '# by hand' >>/etc/etcd/dh/latest/config.yaml"])
+
+        done = self.as_user("alice", "dhetcd", "rollback", "--yes", job)  # she cannot read the journal
+        self.assertEqual(done.returncode, REFUSED)
+        self.assertIn("--force", done.stdout)
+        record = self.job(job)
+        self.assertEqual(record, {**self.added, "own_end": own_end, "rollbacks": record["rollbacks"]})
+
+        self.lab.exec("dh1", ["systemctl", "restart", "dhetcdd"])
+        self.assertTrue(operator.obey("dh1", f"dhetcd rollback {job}"))
+        self.assertEqual([answer.code for answer in operator.answers], [REFUSED, SUCCEEDED])
+        record = self.job(job)
+        self.assertEqual([(r["requested_by"]["user"], r["force"], r["state"]) for r in record["rollbacks"]],
+                         [("alice", False, "refused"), ("root", False, "refused"), ("root", True, "rolled-back")])
+        self.assertEqual((record["own_end"], record["options"]), (own_end, self.added["options"]))
+        self.assertIn(f"Result: {own_end['text']}\n", self.dhetcd("show", job).stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()
