@@ -60,6 +60,7 @@ foreach prefix_of_name, files : {
   'users-private' : ['unreadable.conf'], # its name sorts after those of 'users', which count too
   'connect' : ['sandbox.conf', 'stranger.conf'],
   'survey' : ['sandbox.conf', 'survey.conf'],
+  'trial' : ['sandbox.conf', 'trial.conf'],
   'etcd' : ['sandbox.conf', 'etcd-user.conf'],
   'exec' : ['vendor.conf'],
 }

@@ -17,7 +17,7 @@ static const struct {
         { "Inspect the cluster", { "cluster", "doctor", "check", "config" } },
         { "Follow jobs", { "list", "show", "watch", "report" } },
         { "Stop or undo a job", { "cancel", "rollback", "unschedule" } },
-        { "Maintain the cluster", { "backup", "defrag", "renew", "remove" } },
+        { "Maintain the cluster", { "backup", "defrag", "prune-data", "renew", "remove" } },
         { "After a failure", { "recover", "replace", "restore", "rescue" } },
         { "Run the installer", { "grow", "cnf", "install" } },
 };

@@ -69,6 +69,38 @@ static int time_of(const ASN1_TIME *t, uint64_t *ret) {
         return 0;
 }
 
+/* A chain ends at a certificate that names itself as its issuer. */
+static bool is_issued_by(X509 *certificate, X509 *issuer) {
+        return X509_NAME_cmp(X509_get_subject_name(certificate), X509_get_issuer_name(certificate)) != 0 &&
+               certificate_verifies(issuer, &(Certificates){ &certificate, 1 });
+}
+
+int chain_validity(const Certificates *chain, uint64_t *ret_not_before, uint64_t *ret_not_after) {
+        X509 *previous = NULL;
+
+        *ret_not_before = 0;
+        *ret_not_after = UINT64_MAX;
+
+        for (size_t i = 0; i < chain->n; i++) {
+                X509 *certificate = chain->items[i];
+                uint64_t from, until;
+
+                if (previous && !is_issued_by(previous, certificate))
+                        continue;
+                if (time_of(X509_get0_notBefore(certificate), &from) < 0 ||
+                    time_of(X509_get0_notAfter(certificate), &until) < 0)
+                        return -EBADMSG;
+
+                if (from > *ret_not_before)
+                        *ret_not_before = from;
+                if (until < *ret_not_after)
+                        *ret_not_after = until;
+                previous = certificate;
+        }
+
+        return previous ? 0 : -ENODATA;
+}
+
 int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *ret_not_after, char **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
@@ -79,10 +111,10 @@ int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *re
         if (list.n == 0)
                 return fail(reterr, -ENODATA, "it contains no certificate");
 
-        r = time_of(X509_get0_notBefore(list.items[0]), ret_not_before);
-        if (r >= 0)
-                r = time_of(X509_get0_notAfter(list.items[0]), ret_not_after);
-        return r < 0 ? fail(reterr, r, "the certificate's dates cannot be parsed") : 0;
+        r = chain_validity(&list, ret_not_before, ret_not_after);
+        if (r < 0)
+                return fail(reterr, r, "the certificate's dates cannot be parsed");
+        return 0;
 }
 
 /* A file of the directory and what was found in it. */

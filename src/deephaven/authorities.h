@@ -16,7 +16,9 @@ int authorities_of(const char *pem, char **ret_pem, char **reterr) _must_check_;
 /* The CA certificates of `add` that are not in `pem`, as PEM; "" where none: then everything is trusted already. */
 int authorities_missing(const char *pem, const char *add, char **ret_pem, char **reterr) _must_check_;
 
-/* The validity of the first certificate in a PEM text, microseconds since the epoch. -ENODATA where there is none. */
+/* The time in which the first certificate of a list or a PEM text is valid, and so are the issuers that follow it.
+ * Microseconds since the epoch; -ENODATA where there is none. */
+int chain_validity(const Certificates *chain, uint64_t *ret_not_before, uint64_t *ret_not_after) _must_check_;
 int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *ret_not_after,
                          char **reterr) _must_check_;
 

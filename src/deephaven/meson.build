@@ -5,6 +5,7 @@ deephaven = declare_dependency(
     'authorities.c', 'installer-output.c', 'installer.c', 'package-archive.c',
     'package-check.c', 'package-config.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
+    'tls/client-dates.c', 'tls/losses.c',
     'tls/member-tls.c', 'tls/package-tls.c', 'tls/planted.c', 'tls/trust.c',
     'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-nodes.c',
     'yaml/config-settings.c',

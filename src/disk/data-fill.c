@@ -112,7 +112,7 @@ static int copy_entry(int from, int to, const char *name, const char *as, unsign
         int r;
 
         if (fstatat(from, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
-                return -errno;
+                return errno == ENOENT && depth > 0 ? 0 : -errno; /* a temporary file of a running etcd */
         if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode) && !S_ISLNK(st.st_mode))
                 return 0;
         old = openat(from, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
@@ -150,6 +150,19 @@ int data_fill_copy(const char *path, const char *from, char **reterr) {
         r = copy_entry(source, s.fd, ".", MADE, 0);
         return r < 0 ? fail(reterr, r, "%s cannot be copied: %s", from, strerror(-r))
                      : staging_finish(&s, path, reterr);
+}
+
+int data_copy_member(int from, const char *to, char **reterr) {
+        _cleanup_close_ int fd = open(to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        int r;
+
+        if (fd < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", to, strerror(errno));
+
+        r = copy_entry(from, fd, "member", "member", 0);
+        if (r < 0)
+                return fail(reterr, r, "etcd's data cannot be copied to %s: %s", to, strerror(-r));
+        return 0;
 }
 
 /* ---- what a program makes ---- */

@@ -2,6 +2,7 @@
 # A job: its roster, the steps that all kinds share, and recovery. librt has the timers before glibc 2.34.
 engine_sources = files(
   'cnf-status.c',
+  'command-line.c',
   'etcd-access.c',
   'forecast.c',
   'gather.c',
@@ -50,6 +51,7 @@ engine_sources = files(
   'steps/generate.c',
   'steps/lock.c',
   'steps/nodes.c',
+  'steps/trial.c',
   'steps/unlock.c',
   'steps/verify.c',
 )

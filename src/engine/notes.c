@@ -14,6 +14,7 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(failed_checks, .key = "failed-checks"),
         FIELD(failed_checks_of_rollback, .key = "failed-checks-of-rollback"),
         FIELD(relayed),
+        FIELD(trial_failed, .key = "trial-failed"),
         FIELD(fencing),
         FIELD(fenced));
 /* clang-format on */

@@ -47,6 +47,7 @@ typedef struct EngineNotes {
         const char *failed_checks;             /* what the verification has found after the job */
         const char *failed_checks_of_rollback; /* the same after "dhetcd rollback" */
         const json_t *relayed; /* { ADDRESS: [UNIT] }: the scripts whose output this host's journal has */
-        bool fencing, fenced;  /* a takeover has begun to take the hosts' locks, and has all of them */
+        bool trial_failed;
+        bool fencing, fenced; /* a takeover has begun to take the hosts' locks, and has all of them */
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

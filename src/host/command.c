@@ -76,6 +76,9 @@ int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **re
                 .output = output.path,
                 .hidden = c->hidden,
                 .read_only_binds = binds,
+                .emptied = c->emptied,
+                .binds = c->binds,
+                .binds_to = c->binds_to,
                 .private_network = !c->network,
         };
         r = transient_unit_run(bus, &u, c->timeout + ANSWER_GRACE, NULL, reterr);

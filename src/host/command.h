@@ -23,6 +23,10 @@ typedef struct Command {
         const char *copies;
         char *const *roots;
         char *const *hidden; /* paths that it cannot access, beside those of its drop-in */
+
+        /* For a trial, as TransientUnit has them. */
+        const char *emptied, *binds_to;
+        char *const *binds;
 } Command;
 
 /* Runs a command and stores the first size - 1 bytes of its output as a string. */

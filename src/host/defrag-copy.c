@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -113,6 +114,23 @@ static int make_folder(const struct stat *database, char **reterr) {
         return 0;
 }
 
+static bool has_room_for_copy(const struct stat *database) {
+        struct statvfs fs;
+
+        return statvfs(".", &fs) < 0 || (uint64_t) fs.f_bavail * fs.f_frsize > 2 * (uint64_t) database->st_size;
+}
+
+/* etcdutl reads the old file, and renames a new one over its name. So on a small volume a link does for a copy. It
+ * takes the database's lock itself then. */
+static int make_copy(int fd, const struct stat *database) {
+        if (has_room_for_copy(database))
+                return copy_file_durable(fd, (size_t) database->st_size, COPY, 0600);
+
+        if (link(DATABASE, COPY) < 0 || flock(fd, LOCK_UN) < 0)
+                return -errno;
+        return 0;
+}
+
 static int defragment(bool check, const char *program, char **reterr) {
         _cleanup_close_ int fd = open(DATABASE, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
         struct stat st;
@@ -131,13 +149,16 @@ static int defragment(bool check, const char *program, char **reterr) {
         if (flock(fd, LOCK_EX | LOCK_NB) < 0)
                 return fail(reterr, -errno, "another process is using " DATABASE);
 
-        r = copy_file_durable(fd, (size_t) st.st_size, COPY, 0600);
+        r = make_copy(fd, &st);
         if (r < 0)
                 return fail(reterr, r, DATABASE " cannot be copied: %s", strerror(-r));
 
         r = defragment_copy(program, reterr);
         if (r < 0)
                 return r;
+
+        if (flock(fd, LOCK_EX | LOCK_NB) < 0)
+                return fail(reterr, -errno, "another process is using " DATABASE);
 
         return replace_database(fd, &st, reterr);
 }

@@ -23,10 +23,11 @@ static char *explain_alarm(const char *type, const char *on, int64_t revision) {
                               on, revision);
         if (streq(type, "CORRUPT"))
                 return format("alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
-                              "reads and writes. Remove that member with " DH_ETCDCTL " member remove, then clear the "
-                              "alarm: " DH_ETCDCTL " alarm disarm; then add it again with empty data: dhetcd add "
-                              "--move-data-aside %s",
-                              on, on);
+                              "reads and writes. Remove that member, clear the alarm, and add it again with empty "
+                              "data: dhetcd remove %s && " DH_ETCDCTL
+                              " alarm disarm && dhetcd add --move-data-aside %s. If it is the only member, or is gone, "
+                              "see: dhetcd doctor",
+                              on, on, on);
         return format("alarm %s on %s. See etcd's documentation, then clear it: " DH_ETCDCTL " alarm disarm", type, on);
 }
 

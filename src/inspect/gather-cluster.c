@@ -10,6 +10,7 @@
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/lock-file.h"
+#include "etcd/etcd-mend.h"
 #include "protocol/job-kind.h"
 #include "protocol/roster.h"
 
@@ -364,8 +365,10 @@ static int query_alarms(const Inspector *in, View *v) {
 
                 v->cluster.revision = m->status.revision;
                 r = etcd_alarms(in->etcd, m->endpoint, in->timeout, &v->cluster.alarms, NULL);
-                if (r >= 0)
+                if (r >= 0) {
+                        v->cluster.auth_off = etcd_auth_is_off(in->etcd);
                         return 0;
+                }
                 if (is_fatal(r))
                         return r;
         }

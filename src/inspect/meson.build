@@ -2,6 +2,7 @@
 # The view of an installation, how it is gathered, and the table of checks.
 inspect_sources = files(
   'alarm-text.c',
+  'certificate-dates.c',
   'cnf-compare.c',
   'gather-cluster.c',
   'gather-data.c',
@@ -10,6 +11,7 @@ inspect_sources = files(
   'gather-survey.c',
   'gather-undo.c',
   'hazards.c',
+  'start-failure.c',
   'unattended.c',
   'view-status.c',
   'view.c',

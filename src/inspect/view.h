@@ -76,6 +76,7 @@ typedef struct ViewCluster {
         size_t n_members;
         ViewStranger *strangers;
         size_t n_strangers;
+        bool auth_off; /* etcd asks nobody for a password */
         uint64_t leader;
         char *alarms; /* as etcd_alarms() has them; NULL: none */
         int64_t revision;

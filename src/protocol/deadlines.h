@@ -17,6 +17,7 @@
 
 #define RELOCK_TIMEOUT (60 * USEC_PER_SEC) /* after a new examination; the other job may be waiting for this one */
 #define GATE_TIMEOUT (10 * USEC_PER_SEC)   /* a member that is restarted is back by then */
+#define TRIAL_TIMEOUT (120 * USEC_PER_SEC) /* with empty data; etcd gets half of it for its start */
 #define VERIFY_INTERVAL (2 * USEC_PER_SEC)
 #define ROLLBACK_VERIFY_TIMEOUT (30 * USEC_PER_SEC) /* for the members that remain to answer */
 

@@ -49,7 +49,8 @@ DEFINE_RECORD(CheckRestoreAnswer, check_restore_answer,
 
 DEFINE_RECORD(RenewAnswer, renew_answer,
         FIELD(tls),
-        FIELD(kept));
+        FIELD(kept),
+        FIELD(losses));
 
 DEFINE_RECORD(ChangedAnswer, changed_answer,
         FIELD(changed));

@@ -84,8 +84,9 @@ DECLARE_RECORD(CheckRestoreAnswer, check_restore_answer);
 /* The answer of the phase "prepare". */
 typedef struct RenewAnswer {
         Pool *pool;
-        const json_t *tls; /* the fact of that name that the member will have; NULL on a host without a member */
-        char *const *kept; /* the client folders whose certificate is not renewed */
+        const json_t *tls;   /* the fact of that name that the member will have; NULL on a host without a member */
+        char *const *kept;   /* the client folders whose certificate is not renewed */
+        char *const *losses; /* for each certificate whose successor lacks a name or a use: "FILE (NAMES)" */
 } RenewAnswer;
 DECLARE_RECORD(RenewAnswer, renew_answer);
 

@@ -2,6 +2,8 @@
 
 #include "host-facts.h"
 
+#include "basic/json-util.h"
+
 /* clang-format off */
 DEFINE_RECORD(PortFacts, port_facts,
         FIELD(chain),
@@ -20,6 +22,12 @@ DEFINE_RECORD(CertificateFacts, certificate_facts,
 DEFINE_RECORD(DirectoryFacts, directory_facts,
         FIELD(state),
         FIELD(free_bytes, .absent = -1, .empty = EMPTY_NULL));
+
+DEFINE_RECORD(AsideFacts, aside_facts,
+        FIELD(path, .required = true),
+        FIELD(job, .required = true),
+        FIELD(bytes),
+        FIELD(usec));
 
 DEFINE_RECORD(JobFacts, job_facts,
         FIELD(job, .required = true),
@@ -88,6 +96,8 @@ DEFINE_RECORD(HostFacts, host_facts,
         FIELD(data_directory.free_bytes),
         FIELD(data_directories),
         FIELD(data_parent_free_bytes),
+        FIELD_LIST(set_aside, aside_facts),
+        FIELD_LIST(client_certificates, certificate_facts),
         FIELD(unit.load_state),
         FIELD(unit.active_state),
         FIELD(unit.sub_state),
@@ -148,4 +158,14 @@ DirectoryFacts host_facts_directory(const HostFacts *f, const char *name) {
         if (record_read(directory_facts_type(), json_object_get(f->data_directories, name), &unused, &entry, NULL) < 0)
                 return (DirectoryFacts){ .free_bytes = -1 };
         return entry;
+}
+
+#define QUOTA_DEFAULT ((uint64_t) 2 << 30)
+
+uint64_t host_facts_quota(const HostFacts *f) {
+        long long configured = strtoll(json_get_string(f->config.settings, "quota-backend-bytes") ?: "0", NULL, 10);
+
+        if (configured < 0)
+                return UINT64_MAX;
+        return (uint64_t) configured ?: QUOTA_DEFAULT;
 }

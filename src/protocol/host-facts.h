@@ -38,6 +38,13 @@ typedef struct DirectoryFacts {
 } DirectoryFacts;
 DECLARE_RECORD_PART(DirectoryFacts, directory_facts);
 
+/* A folder with data that a job has set aside. */
+typedef struct AsideFacts {
+        const char *path, *job;
+        uint64_t bytes, usec;
+} AsideFacts;
+DECLARE_RECORD_PART(AsideFacts, aside_facts);
+
 typedef struct JobFacts {
         const char *job, *state, *text;
 } JobFacts;
@@ -107,6 +114,8 @@ typedef struct HostFacts {
         bool after_undo;         /* the request's argument of that name was heeded, which dhetcd 1.1 does not */
         const CertificateFacts *certificates;
         size_t n_certificates;
+        CertificateFacts *client_certificates; /* of Examine alone: those that the client folders depend on */
+        size_t n_client_certificates;
 
         struct {
                 const char *path;    /* NULL: config.yaml names none */
@@ -117,6 +126,8 @@ typedef struct HostFacts {
         } data_directory;
         const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
         int64_t data_parent_free_bytes; /* of /var/lib/etcd/dh itself */
+        AsideFacts *set_aside;
+        size_t n_set_aside;
 
         struct { /* dh-etcd, in systemd's words */
                 const char *load_state, *active_state, *sub_state, *unit_file_state, *invocation_id;
@@ -165,3 +176,6 @@ bool host_facts_listens(const HostFacts *f, uint16_t port);
 
 /* Returns an entry of data_directories. Its state is NULL if there is none. */
 DirectoryFacts host_facts_directory(const HostFacts *f, const char *name);
+
+/* Returns the size at which the member raises NOSPACE, by its config.yaml. */
+uint64_t host_facts_quota(const HostFacts *f);

@@ -64,6 +64,8 @@ typedef enum MethodFlags {
         X(Renew, renew, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                  \
         X(CheckRestore, check_restore, METHOD_INSPECTS)                                                                \
         X(Restore, restore, METHOD_DOES | METHOD_ADMIN)                                                                \
+        X(TryMember, try_member, METHOD_DOES | METHOD_ADMIN | METHOD_DATA_ONLY)                                        \
+        X(PruneData, prune_data, METHOD_DOES | METHOD_DATA_ONLY)                                                       \
         X(ManageUnit, manage_unit, METHOD_DOES | METHOD_REPLAYED)                                                      \
         X(Undo, undo, METHOD_DOES | METHOD_UNDOES)
 

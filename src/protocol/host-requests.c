@@ -116,6 +116,7 @@ DEFINE_RECORD(DefragmentRequest, defragment_request,
 DEFINE_RECORD(RenewRequest, renew_request,
         FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(phase),
+        FIELD(any_issuer, .empty = EMPTY_OMIT),
         FIELD(number));
 
 DEFINE_RECORD(RestoreRequest, restore_request,
@@ -127,6 +128,21 @@ DEFINE_RECORD(RestoreRequest, restore_request,
         FIELD(keep_used, .empty = EMPTY_OMIT),
         FIELD(kind),
         FIELD(left_out));
+
+DEFINE_RECORD(TryMemberRequest, try_member_request,
+        FIELD(staged_by),
+        FIELD(own_data),
+        FIELD(addresses),
+        FIELD(user),
+        FIELD(password),
+        FIELD(writes),
+        FIELD(shrinks),
+        FIELD(clients),
+        FIELD(peers),
+        FIELD(without_login));
+
+DEFINE_RECORD(PruneDataRequest, prune_data_request,
+        FIELD(paths));
 
 DEFINE_RECORD(ManageUnitRequest, manage_unit_request,
         FIELD(verb),

@@ -182,6 +182,7 @@ typedef struct RenewRequest {
         Pool *pool;
         const char *phase;
         const char *number; /* of the member in the delivered package; NULL on a host without a member */
+        bool any_issuer;    /* a client's certificate is renewed although the new issuer has another name */
         const MembershipRecord *membership;
 } RenewRequest;
 
@@ -203,6 +204,27 @@ typedef struct RestoreRequest {
         const char *kind;      /* for "finish" and "start": of the job */
         char *const *left_out; /* the addresses of the members that take no part */
 } RestoreRequest;
+
+/* Starts the member's etcd in a private network, as a cluster of its own. protocol/trial.h has the answer. */
+typedef struct TryMemberRequest {
+        Pool *pool;
+        /* etcd gets a copy of the data that the step `staged_by` has staged, or of its own; else an empty stand-in. */
+        const char *staged_by;
+        bool own_data;
+        char *const *addresses; /* of the host, which the private network gets too */
+
+        const char *user, *password; /* of the root client; NULL: only the start is tried */
+        bool writes;                 /* alarms are cleared, and a key is written */
+        bool shrinks;                /* the history is discarded before that */
+        bool clients, peers;         /* the host's client folders and its peer certificate are tried */
+        char *const *without_login;  /* the client folders that will get another password */
+} TryMemberRequest;
+
+/* Deletes data that earlier jobs have set aside. */
+typedef struct PruneDataRequest {
+        Pool *pool;
+        char *const *paths; /* of the fact "set_aside"; any other is ignored */
+} PruneDataRequest;
 
 typedef struct ManageUnitRequest {
         Pool *pool;
@@ -240,6 +262,7 @@ typedef StoreCopyRequest FetchCopyRequest;
         X(Defragment, defragment)                                                                                      \
         X(Renew, renew)                                                                                                \
         X(Restore, restore)                                                                                            \
+        X(PruneData, prune_data)                                                                                       \
         X(ManageUnit, manage_unit)
 
 #define HOST_REQUESTS(X)                                                                                               \
@@ -254,6 +277,7 @@ typedef StoreCopyRequest FetchCopyRequest;
         X(ManageBackups, manage_backups)                                                                               \
         X(StoreCopy, store_copy)                                                                                       \
         X(FetchCopy, fetch_copy)                                                                                       \
+        X(TryMember, try_member)                                                                                       \
         X(SetTimer, set_timer)                                                                                         \
         HOST_CHANGE_REQUESTS(X)
 

@@ -20,6 +20,7 @@ protocol_sources = files(
   'roster.c',
   'schedule.c',
   'survey.c',
+  'trial.c',
 )
 protocol_needs = [basic]
 protocol = declare_dependency(

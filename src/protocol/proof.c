@@ -8,7 +8,13 @@ DEFINE_RECORD(ClientLogin, client_login,
         FIELD(password, .required = true),
         FIELD(reads, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(Mending, mending,
+        FIELD(enables_auth),
+        FIELD(shrinks),
+        FIELD(path));
+
 DEFINE_RECORD(ProofRequest, proof_request,
+        FIELD_RECORD(mending, mending),
         FIELD(name, .required = true),
         FIELD(sha256),
         FIELD(file, .required = true),
@@ -17,6 +23,8 @@ DEFINE_RECORD(ProofRequest, proof_request,
         FIELD_LIST(logins, client_login));
 
 DEFINE_RECORD(ProofResult, proof_result,
+        FIELD(auth_off),
+        FIELD(mended_sha256),
         FIELD(error, .empty = EMPTY_OMIT),
         FIELD(why),
         FIELD(sha256),

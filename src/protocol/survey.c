@@ -24,6 +24,8 @@ DEFINE_RECORD(SurveyFolders, survey_folders,
         FIELD_LIST(verifiers, survey_verifier, .empty = EMPTY_OMIT),
         FIELD(logins),
         FIELD(scratch.addresses, .empty = EMPTY_OMIT),
+        FIELD(only, .empty = EMPTY_OMIT),
+        FIELD(without_login, .empty = EMPTY_OMIT),
         FIELD(scratch.port, .empty = EMPTY_OMIT),
         FIELD(future));
 

@@ -41,7 +41,9 @@ DECLARE_RECORD_PART(SurveyVerifier, survey_verifier);
 /* Each client folder is tried as its owner. */
 typedef struct SurveyFolders {
         char *const *skip; /* addresses that are not tried */
+        char *const *only; /* if set, no endpoint is tried but those at these addresses */
         bool login;
+        char *const *without_login; /* folders */
         SurveyVerifier *verifiers;
         size_t n_verifiers;
         const json_t *logins; /* { FOLDER: stamp }: a folder that still has this stamp counts as logged in */

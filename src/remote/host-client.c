@@ -243,6 +243,12 @@ int host_renew_answer(HostClient *h, const char *job, const char *step, const Re
                       reterr);
 }
 
+int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
+                    TrialAnswer *ret, char **reterr) {
+        return change(h, HOST_METHOD(TryMember), job, step, try_member_request_write(request), timeout,
+                      trial_answer_type(), ret, reterr);
+}
+
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, char **reterr) {
         return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, NULL, reterr);
 }

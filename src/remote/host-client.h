@@ -22,6 +22,7 @@
 #include "protocol/host-facts.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
+#include "protocol/trial.h"
 
 /* How long a host, or its etcd, that was there and does not answer is waited for. */
 #define HOST_UNREACHABLE_SECONDS 15U
@@ -138,6 +139,9 @@ HOST_CHANGE_REQUESTS(DECLARE)
 /* host_renew() with its answer, which the caller frees. */
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
                       RenewAnswer *ret, char **reterr) _must_check_;
+
+int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
+                    TrialAnswer *ret, char **reterr) _must_check_;
 
 /* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all their files to etcd. */
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,

@@ -2,7 +2,9 @@
 
 /* dhetcd-survey: the main process of dhetcd-survey-PID.service. It reads a request (protocol/survey.h) from its
  * standard input, and writes the answer to its standard output. It starts as root only to give each part to the right
- * account: this process opens no connection, and reads no file of another account. */
+ * account: this process opens no connection, and reads no file of another account.
+ *
+ * "dhetcd-survey trial" first starts the etcd that it surveys, and asks it as the root client; see protocol/trial.h. */
 
 #include <curl/curl.h>
 #include <fcntl.h>
@@ -16,6 +18,7 @@
 #include "parts.h"
 #include "protocol/host-requests.h"
 #include "protocol/survey.h"
+#include "trial.h"
 
 #define ENTRIES_MAX 4096U
 
@@ -132,13 +135,6 @@ static bool has_peers(const SurveyRequest *request, bool tls) {
         return false;
 }
 
-/* User= of a unit is a name or a number. */
-static const struct passwd *find_user(const char *user) {
-        if (*user && strspn(user, "0123456789") == strlen(user))
-                return getpwuid((uid_t) strtoul(user, NULL, 10));
-        return getpwnam(user);
-}
-
 static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
         const struct passwd *etcd;
         int r;
@@ -250,11 +246,93 @@ static int answer_request(FILE *in, FILE *out) {
         return 0;
 }
 
-int main(int argc, char *argv[]) {
+static int survey_trial_etcd(const TrialInput *input, TrialAnswer *answer) {
+        json_t *found = pool_take_json(&answer->pool, survey_answer_write(&(SurveyAnswer){}));
+        const SurveyFolders folders = {
+                .only = input->request.addresses,
+                .login = true,
+                .without_login = input->request.without_login,
+        };
+        const SurveyRequest request = {
+                .peers = &(SurveyPeer){ .url = input->peer_url, .tls = true },
+                .n_peers = input->peer_url ? 1 : 0,
+                .clients = input->request.clients ? &folders : NULL,
+                .etcd_user = input->user,
+        };
+
+        if (!found)
+                return -ENOMEM;
+
+        answer->survey = found;
+        return survey(&request, found);
+}
+
+static int run_trial(const TrialInput *input, TrialAnswer *answer, char **reterr) {
+        _cleanup_(trial_etcd_done) TrialEtcd etcd = { .log = -EBADF };
+        _cleanup_free_ char *why = NULL;
         int r;
 
-        if (argc != 1) {
-                fprintf(stderr, "Usage: dhetcd-survey <REQUEST\nStarted by dhetcd-host; see dhetcdd(8).\n");
+        r = private_network_set_up(input->request.addresses, reterr);
+        if (r < 0)
+                return r;
+
+        r = trial_etcd_start(input, &etcd, answer, reterr);
+        if (r < 0)
+                return r;
+
+        if (answer->started && input->client_url) {
+                answer->error = trial_root_client(input, answer, &why);
+                answer->why = pool_text(&answer->pool, why);
+        }
+
+        if (answer->error >= 0) {
+                r = survey_trial_etcd(input, answer);
+                if (r < 0)
+                        return r;
+        }
+
+        return trial_etcd_explain(&etcd, answer);
+}
+
+static int answer_trial(FILE *in, FILE *out, char **reterr) {
+        _cleanup_json_ json_t *json = json_loadf(in, JSON_REJECT_DUPLICATES, NULL), *result = NULL;
+        _cleanup_(trial_answer_done) TrialAnswer answer = {};
+        _cleanup_(trial_input_done) TrialInput input = {};
+        int r;
+
+        r = trial_input_read(json, &input, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_trial(&input, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        result = trial_answer_write(&answer);
+        if (json_dumpf(result, out, JSON_COMPACT) < 0 || fflush(out) == EOF)
+                return -EIO;
+        return 0;
+}
+
+static int trial_main(void) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = answer_trial(stdin, stdout, &why);
+        if (r < 0) {
+                fprintf(stderr, "%s\n", error_text(why, r));
+                return EXIT_FAILURE;
+        }
+
+        return EXIT_SUCCESS;
+}
+
+int main(int argc, char *argv[]) {
+        bool is_trial = argc == 2 && streq(argv[1], "trial");
+        int r;
+
+        if (argc != 1 && !is_trial) {
+                fprintf(stderr, "Usage: dhetcd-survey [trial] <REQUEST\nStarted by dhetcd-host; see dhetcdd(8).\n");
                 return 2;
         }
 
@@ -264,6 +342,9 @@ int main(int argc, char *argv[]) {
                 return EXIT_FAILURE;
         }
         SSL_CTX_free(SSL_CTX_new(TLS_client_method()));
+
+        if (is_trial)
+                return trial_main();
 
         r = answer_request(stdin, stdout);
         if (r < 0)

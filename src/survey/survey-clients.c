@@ -129,7 +129,9 @@ static bool is_skipped(const SurveyFolders *input, const char *url) {
         char address[ADDRESS_MAX];
         uint16_t port;
 
-        return address_from_url(url, address, &port) >= 0 && strv_contains(input->skip, address);
+        if (address_from_url(url, address, &port) < 0)
+                return input->only;
+        return strv_contains(input->skip, address) || (input->only && !strv_contains(input->only, address));
 }
 
 static int find_scratch_url(const SurveyFolders *input, Try *try) {
@@ -302,7 +304,8 @@ static int read_folders(Folders *folders, const SurveyFolders *input, char **ret
                 if (folder->error < 0)
                         continue;
 
-                folder->logged_in = folder->stamp && streq(json_get_string(input->logins, name), folder->stamp);
+                folder->logged_in = strv_contains(input->without_login, name) ||
+                                    (folder->stamp && streq(json_get_string(input->logins, name), folder->stamp));
                 r = plan_tries(folders, folder, input, reterr);
                 if (r < 0)
                         return r;

@@ -225,3 +225,9 @@ void tasks_done(Tasks *tasks) {
                 close(tasks->items[i].output);
         free(tasks->items);
 }
+
+const struct passwd *find_user(const char *user) {
+        if (*user && strspn(user, "0123456789") == strlen(user))
+                return getpwuid((uid_t) strtoul(user, NULL, 10));
+        return getpwnam(user);
+}

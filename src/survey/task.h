@@ -3,6 +3,7 @@
 
 /* The parts of a survey. Each runs in a process of its own, as the account whose files it reads. */
 
+#include <pwd.h>
 #include <sys/types.h>
 
 #include "protocol/host-requests.h"
@@ -45,3 +46,6 @@ int account_of_path(const char *path, Account *ret) _must_check_;
 
 /* Returns an error's text as one line in the answer's pool, or NULL if `error` is not negative. */
 const char *error_line(SurveyAnswer *answer, int error, const char *why);
+
+/* Looks up the User= of a unit, which is a name or a number. */
+const struct passwd *find_user(const char *user);

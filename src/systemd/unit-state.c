@@ -17,6 +17,8 @@ void unit_state_done(UnitState *s) {
         free(s->result);
         free(s->program);
         free(s->user);
+        free(s->group);
+        strv_free(s->groups);
         free(s->type);
         free(s->status_text);
         strv_free(s->environment);
@@ -117,6 +119,7 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 { "Result", &s->result },
                 { "StatusText", &s->status_text },
                 { "User", &s->user },
+                { "Group", &s->group },
                 { "Type", &s->type },
         };
         const char *text;
@@ -153,6 +156,8 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 return append_strings(m, &s->drop_ins);
         if (propagates_stop(name))
                 return append_strings(m, &s->stops);
+        if (streq(name, "SupplementaryGroups"))
+                return append_strings(m, &s->groups);
         if (streq(name, "Environment"))
                 return append_strings(m, &s->environment);
         if (streq(name, "InvocationID")) {

@@ -25,6 +25,8 @@ typedef struct UnitState {
                 ready_usec; /* CLOCK_REALTIME: of its main process, and when it became active; 0: never */
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
         char *user;         /* of a service: its User=, which is "" for root */
+        char *group;        /* its Group=, or "" */
+        char **groups;      /* its SupplementaryGroups= */
         char *program;      /* of its first ExecStart=; NULL: it has none */
         char *type;         /* of a service */
         char **stops;       /* the units to which systemd passes on a stop of this one */

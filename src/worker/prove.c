@@ -20,6 +20,7 @@
 #include "disk/backup/backup-file.h"
 #include "disk/restore-program.h"
 #include "etcd/etcd-client.h"
+#include "etcd/etcd-mend.h"
 #include "protocol/proof.h"
 
 #define PEER_URL "http://127.0.0.1:2380"
@@ -262,6 +263,46 @@ static int read_data(EtcdClient *c, ProofResult *result, char **reterr) {
         return 0;
 }
 
+/* It comes before the logins: with authentication off, every password works. */
+static int examine_auth(Proof *p, ProofResult *result, char **reterr) {
+        _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
+        int r;
+
+        r = log_in(p, &(ClientLogin){ .user = "dhetcd-proof", .password = "none" }, &c, reterr);
+        if (r <= 0)
+                return r;
+
+        result->auth_off = etcd_auth_is_off(c);
+        if (!result->auth_off || !p->request.mending || !p->request.mending->enables_auth)
+                return 0;
+
+        r = etcd_enable_auth(c, CLIENT_URL, LOGIN_TIMEOUT, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, -ENOKEY, "authentication is off in the backup, and cannot be switched on");
+        return 0;
+}
+
+static int mend_data(EtcdClient *c, const Mending *mending, ProofResult *result, char **reterr) {
+        EtcdSnapshot saved;
+        int r;
+
+        if (!mending || !mending->path)
+                return 0;
+        if (!result->alarms && !mending->shrinks && !(result->auth_off && mending->enables_auth))
+                return 0;
+
+        r = etcd_make_writable(c, CLIENT_URL, mending->shrinks, READ_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        r = etcd_snapshot(c, CLIENT_URL, mending->path, READ_TIMEOUT, /* progress= */ NULL, NULL, &saved, reterr);
+        if (r < 0)
+                return r;
+
+        result->mended_sha256 = pool_strdup(&result->pool, saved.sha256);
+        return result->mended_sha256 ? 0 : -ENOMEM;
+}
+
 static int try_logins(Proof *p, ProofResult *result, char **reterr) {
         json_t *works = pool_take_json(&result->pool, json_array());
 
@@ -279,6 +320,10 @@ static int try_logins(Proof *p, ProofResult *result, char **reterr) {
                         continue;
 
                 r = read_data(c, result, reterr);
+                if (r < 0)
+                        return r;
+
+                r = mend_data(c, p->request.mending, result, reterr);
                 if (r < 0)
                         return r;
         }
@@ -319,6 +364,10 @@ static int prove(Proof *p, ProofResult *result, char **reterr) {
         r = start_etcd(p, reterr);
         if (r < 0)
                 return r;
+        r = examine_auth(p, result, reterr);
+        if (r < 0)
+                return r;
+
         return try_logins(p, result, reterr);
 }
 

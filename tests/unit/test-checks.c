@@ -572,7 +572,7 @@ static const struct {
           "/var/lib/dhetcd has 9 MiB free",
           { { "backup_bytes", "104857600" }, { F "state_free_bytes", "10000000" } } },
         { MOMENT_RESTORE,
-          "392 MiB are needed",
+          "584 MiB are needed",
           { { "backup_bytes", "104857600" },
             { F "state_with_data", "true" },
             { F "data_directory.free_bytes", "350000000" } } },

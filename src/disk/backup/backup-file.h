@@ -65,6 +65,7 @@ typedef struct Backup {
         json_t *passwords;      /* those of the manifest's "clients" that log in */
         char **locked_out;      /* this host's client folders for which no password does */
         bool changes_passwords; /* a client folder of this host needs the backup's password */
+        bool auth_off, has_alarm;
 } Backup;
 
 Backup *backup_free(Backup *b);

@@ -115,6 +115,17 @@ int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t 
         return data_fill_run(restored, argv, uid, gid, reterr);
 }
 
+int data_swap_open_staged(const char *path, const char *tag, char **reterr) {
+        _cleanup_(swap_done) Swap s = SWAP_NONE;
+        int r;
+
+        r = swap_open(path, tag, /* create= */ false, &s, reterr);
+        if (r < 0)
+                return r;
+
+        return open_restored(&s);
+}
+
 int data_swap(const char *path, const char *tag, char **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         _cleanup_close_ int restored = -EBADF;

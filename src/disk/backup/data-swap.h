@@ -19,6 +19,9 @@
 /* Runs a program as data_fill_run() does, while etcd may still run on the old data. */
 int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t uid, gid_t gid,
                     char **reterr) _must_check_;
+/* Returns a descriptor of the staged data directory. */
+int data_swap_open_staged(const char *path, const char *tag, char **reterr) _must_check_;
+
 /* etcd must not run, nor be started, until this has succeeded or was undone. */
 int data_swap(const char *path, const char *tag, char **reterr) _must_check_;
 /* Returns whether the old data has left the data directory, or the restored data is in it. */

@@ -2,7 +2,9 @@
 
 #include "proof.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
+#include <sys/stat.h>
 #include <systemd/sd-event.h>
 #include <systemd/sd-login.h>
 #include <time.h>
@@ -303,7 +305,21 @@ static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, 
         return 0;
 }
 
-int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char **reterr) {
+static int use_mended_data(Backup *b, const char *path, const char *sha256, char **reterr) {
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+        struct stat st;
+
+        if (fd < 0 || fstat(fd, &st) < 0 || dup3(fd, b->fd, O_CLOEXEC) < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", path, strerror(errno));
+
+        b->offset = 0;
+        b->bytes = (uint64_t) st.st_size;
+        b->file = NULL; /* the caller removes the path */
+        (void) snprintf(b->sha256, sizeof(b->sha256), "%s", sha256);
+        return 0;
+}
+
+int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending, char **reterr) {
         _cleanup_json_ json_t *present = client_logins_read();
         _cleanup_(proof_result_done) ProofResult result = {};
         ClientLogin logins[LOGINS_MAX];
@@ -313,6 +329,7 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char *
                 .etcd = find_etcd(own),
                 .scratch = w->config->backup_directory ?: DHETCD_STATE_DIR,
                 .logins = logins,
+                .mending = mending,
         };
         int r;
 
@@ -344,9 +361,20 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char *
         (void) snprintf(b->sha256, sizeof(b->sha256), "%s", result.sha256 ?: "");
         b->keys = result.keys;
         mark_backup(w, name, b, 0);
-        if (result.alarms)
+        b->auth_off = result.auth_off;
+        b->has_alarm = result.alarms;
+        if (result.alarms && !mending)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "The backup has an alarm (%s) that makes etcd refuse writes", result.alarms);
+                           "The backup has an alarm (%s), which a restore clears", result.alarms);
+        if (result.auth_off && !mending)
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "Authentication is off in the backup");
+
+        if (mending && result.mended_sha256) {
+                r = use_mended_data(b, mending->path, result.mended_sha256, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         return sort_logins(b, present, &request, result.logins);
 }
 

@@ -6,13 +6,15 @@
 #include "disk/backup/backup-file.h"
 #include "engine/work.h"
 #include "inspect/view.h"
+#include "protocol/proof.h"
 
 /* Opens a file, or the backup of a job. That is fetched from another host if this one has no copy. */
 int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) _must_check_;
 
 /* Proves the backup, and fills in what was found. Fails unless the root client of the backup or of this host can read
  * it. `own` are this host's facts. */
-int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, char **reterr) _must_check_;
+int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending,
+              char **reterr) _must_check_;
 
 /* Returns { FOLDER: ClientLogin } of this host's client folders; NULL on OOM. */
 json_t *client_logins_read(void);

@@ -21,6 +21,9 @@ static int note_members(Work *w, char **reterr) {
         _cleanup_strv_ char **list = NULL;
         int r;
 
+        if (work_members(w) == 0) /* the job is about hosts, not about their members */
+                return 0;
+
         r = cluster_members(w, &members, reterr);
         if (r < 0)
                 return r;

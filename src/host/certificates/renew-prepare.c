@@ -10,6 +10,7 @@
 #include "basic/error.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
+#include "deephaven/tls/losses.h"
 #include "deephaven/tls/package-tls.h"
 #include "host/clients/client-folder.h"
 #include "host/edit-config.h"
@@ -266,12 +267,12 @@ static bool members_accept(const Membership *m, const Certificates *chain) {
         return false;
 }
 
-static bool is_successor(const char *text, X509 *old) {
+static bool is_successor(const char *text, X509 *old, bool any_issuer) {
         _cleanup_certificates_ Certificates chain = {};
 
         return certificates_parse(text, &chain, NULL) >= 0 && chain.n > 0 &&
                X509_NAME_cmp(X509_get_subject_name(chain.items[0]), X509_get_subject_name(old)) == 0 &&
-               X509_NAME_cmp(X509_get_issuer_name(chain.items[0]), X509_get_issuer_name(old)) == 0;
+               (any_issuer || X509_NAME_cmp(X509_get_issuer_name(chain.items[0]), X509_get_issuer_name(old)) == 0);
 }
 
 /* "…/cert.pem" has its key in "…/key.pem". */
@@ -286,7 +287,7 @@ static const PackageEntry *key_beside(const PackageArchive *p, const PackageEntr
 }
 
 /* A folder belongs to another account. It gets a user's new key only if it has one that etcd accepts for that user. */
-static bool find_successor(const PackageArchive *p, const Membership *m, Pool **pool, KeyPair *pair) {
+static bool find_successor(const Call *c, const PackageArchive *p, const Membership *m, Pool **pool, KeyPair *pair) {
         _cleanup_certificates_ Certificates old = {};
 
         if (certificates_parse(pair->old, &old, NULL) < 0 || !members_accept(m, &old))
@@ -301,7 +302,7 @@ static bool find_successor(const PackageArchive *p, const Membership *m, Pool **
 
                 cert = package_entry_follow(p, e);
                 key = key_beside(p, e);
-                if (cert && key && is_successor(cert->data, old.items[0]))
+                if (cert && key && is_successor(cert->data, old.items[0], c->request.renew.any_issuer))
                         return key_pair_set_new(pair, cert->data, key->data, pool, NULL) >= 0;
         }
         return false;
@@ -335,8 +336,8 @@ static bool is_utf8(const char *text) {
 }
 
 /* Returns 1 if the folder has a certificate that is not renewed. */
-static int prepare_folder(const Stage *s, const PackageArchive *p, const Membership *m, const char *folder,
-                          Renewal *renewal) {
+static int prepare_folder(const Call *c, const Stage *s, const PackageArchive *p, const Membership *m,
+                          const char *folder, Renewal *renewal) {
         KeyPair pair = {};
         int r;
 
@@ -356,7 +357,7 @@ static int prepare_folder(const Stage *s, const PackageArchive *p, const Members
         FOREACH_ITEM (other, renewal, clients)
                 if (streq(other->key, pair.key))
                         return 1;
-        if (!find_successor(p, m, &renewal->pool, &pair))
+        if (!find_successor(c, p, m, &renewal->pool, &pair))
                 return 1;
 
         renewal->clients[renewal->n_clients++] = pair;
@@ -385,12 +386,42 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
                 return r;
 
         for (size_t i = 0; i < folders->n; i++) {
-                r = prepare_folder(s, package, &membership, folders->items[i].name, renewal);
+                r = prepare_folder(c, s, package, &membership, folders->items[i].name, renewal);
                 if (r < 0)
                         return r;
                 if (r > 0 && is_utf8(folders->items[i].name))
                         *kept++ = folders->items[i].name;
         }
+        return 0;
+}
+
+/* A client's certificate is among the pairs only if a member's CA has issued it, so its names may be shown. */
+static int list_losses(Renewal *renewal, char **reterr) {
+        size_t n = renewal->n_member + renewal->n_clients;
+        char **losses = pool_calloc(&renewal->pool, n + 1, sizeof(char *));
+
+        if (!losses)
+                return -ENOMEM;
+        renewal->answer.losses = losses;
+
+        for (size_t i = 0; i < n; i++) {
+                const KeyPair *pair =
+                        i < renewal->n_member ? renewal->member + i : renewal->clients + (i - renewal->n_member);
+                _cleanup_free_ char *lost = NULL;
+                int r;
+
+                r = certificate_losses(pair->old, pair->new_cert, &lost, reterr);
+                if (r < 0)
+                        return r;
+
+                if (!lost)
+                        continue;
+
+                *losses = pool_format(&renewal->pool, "%s (%s)", pair->cert, lost);
+                if (!*losses++)
+                        return -ENOMEM;
+        }
+
         return 0;
 }
 
@@ -415,6 +446,10 @@ int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
                 return r;
 
         r = c->request.renew.number ? prepare_member(c, s, &folders, &renewal, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        r = list_losses(&renewal, reterr);
         if (r < 0)
                 return r;
 

@@ -27,6 +27,7 @@
 #include "disk/origin.h"
 #include "disk/own-address.h"
 #include "disk/roots.h"
+#include "disk/set-aside.h"
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
 #include "host/settings.h"
@@ -480,6 +481,7 @@ int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         add_scripts(ret);
         ret->cluster_id = cluster_id(&ret->pool);
         add_config(ret, &unit);
+        (void) (set_aside_find(ret) < 0);
         ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
         add_unit(ret, &unit);
         if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)

@@ -12,6 +12,7 @@
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "deephaven/authorities.h"
+#include "deephaven/tls/client-dates.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "describe.h"
 #include "disk/backup/backup-store.h"
@@ -177,6 +178,7 @@ int examine_run(const Call *c, json_t **ret, char **reterr) {
                 return r;
 
         add_root_client(&facts);
+        (void) (client_dates_find(DH_CLIENT_DIR, &facts) < 0);
         facts.etcd_uid = etcd_uid();
         facts.authority_files =
                 describe_certificates(&facts.pool, config ? config->peer.trusted_ca_file : NULL,

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The dates of the certificates that a member's config.yaml names. */
+/* The dates of the certificates of members, CAs and clients. */
 
 #include <time.h>
 
-#include "deephaven/authorities.h"
+#include "inspect/certificate-dates.h"
 #include "subjects.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
@@ -21,8 +21,7 @@ static void report(Examiner *e, const ViewHost *h, const char *name, const char 
 
         f = finding_add(e, h->address, name, "%s %s %s", name, what, date);
         finding_command(f, NULL, "%s", command);
-        finding_message(f, "%s: the certificate %s %s %s. See: dhetcd doctor; to get new ones: dhetcd renew",
-                        h->address, name, what, date);
+        finding_message(f, "%s: the certificate %s %s %s. Run: %s", h->address, name, what, date, command);
 }
 
 /* A certificate is judged by its host's clock, as etcd there judges it. */
@@ -39,39 +38,44 @@ static void examine_dates(Examiner *e, const ViewHost *h, const char *name, int6
                 report(e, h, name, "expires on", until, "dhetcd renew");
 }
 
-static void examine_files(Examiner *e, const ViewHost *h, const CertificateFacts *files, size_t n, bool invalid) {
-        for (size_t i = 0; i < n; i++)
-                examine_dates(e, h, files[i].file, files[i].not_before_usec, files[i].not_after_usec, invalid);
+typedef struct Dates {
+        Examiner *examiner;
+        const ViewHost *host;
+        bool invalid;
+} Dates;
+
+static void examine_certificate(void *userdata, const CertificateFacts *certificate) {
+        const Dates *d = userdata;
+
+        examine_dates(d->examiner, d->host, certificate->file, certificate->not_before_usec,
+                      certificate->not_after_usec, d->invalid);
 }
 
-static bool trusts_several(const PortFacts *port) {
-        const char *first = strstr(port->trust ?: "", "-----BEGIN");
+/* A host's client folders mostly expire together, so the first stands for all. */
+static void examine_clients(Dates *d) {
+        const CertificateFacts *first = NULL;
 
-        return first && strstr(first + 1, "-----BEGIN");
+        FOREACH_ITEM (certificate, &d->host->facts, client_certificates) {
+                if (!certificate->file || (!d->invalid && certificate->not_after_usec <= d->host->facts.time_usec))
+                        continue;
+                if (!first || certificate->not_after_usec < first->not_after_usec)
+                        first = certificate;
+        }
+
+        if (first)
+                examine_certificate(d, first);
 }
 
-static void examine_anchor(Examiner *e, const ViewHost *h, const PortFacts *port, const char *name, bool invalid) {
-        uint64_t from, until;
-
-        if (certificate_validity(port->anchor, &from, &until, NULL) >= 0)
-                examine_dates(e, h, name, (int64_t) from, (int64_t) until, invalid);
-}
-
-/* A file with several CAs may keep an old one for the sake of clients. Then those count that verify this member. */
 static void examine(Examiner *e, const ViewHost *h, bool invalid) {
-        const TlsFacts tls = h->facts.tls ? *h->facts.tls : (TlsFacts){};
-        bool several = trusts_several(&tls.peer) || trusts_several(&tls.client);
+        bool is_doctor = e->moment == MOMENT_DOCTOR;
+        Dates dates = { e, h, invalid };
 
-        if (e->moment != MOMENT_DOCTOR && h->role != ROLE_MEMBER && h->role != ROLE_LEAVING)
-                return;
+        if (is_doctor || e->moment == MOMENT_RESCUE || h->role == ROLE_MEMBER || h->role == ROLE_LEAVING)
+                member_each_certificate(&h->facts, examine_certificate, &dates);
 
-        examine_files(e, h, h->facts.certificates, h->facts.n_certificates, invalid);
-        if (several)
-                examine_anchor(e, h, &tls.peer, "CA of its peer port", invalid);
-        else
-                examine_files(e, h, h->facts.authority_files, h->facts.n_authority_files, invalid);
-        if (!streq(tls.client.anchor, tls.peer.anchor) && (several || !streq(tls.client.anchor, tls.client.trust)))
-                examine_anchor(e, h, &tls.client, "CA of its client port", invalid);
+        /* A job depends on the root client alone. */
+        if (is_doctor || root_client_has_expired(&h->facts, 0))
+                examine_clients(&dates);
 }
 
 void check_certificate_expires(Examiner *e, const ViewHost *h) {

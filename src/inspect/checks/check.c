@@ -15,6 +15,12 @@ static char *make_key(const char *kind, const char *host, const char *subject) {
         return key;
 }
 
+int baseline_excuse(json_t *baseline, const char *id, const char *host) {
+        _cleanup_free_ char *key = make_key(id, host, NULL);
+
+        return key && json_object_set_new(baseline, key, json_true()) >= 0 ? 0 : -ENOMEM;
+}
+
 void examiner_note(Examiner *e, const char *kind, const char *host, const char *subject) {
         _cleanup_free_ char *key = make_key(kind, host, subject);
 

@@ -71,6 +71,9 @@ void findings_done(Findings *findings);
 /* Runs the checks of that moment. Without a baseline no finding counts as new. Returns 0 or -ENOMEM. */
 int checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret) _must_check_;
 
+/* Makes a finding about a host count as known. */
+int baseline_excuse(json_t *baseline, const char *id, const char *host) _must_check_;
+
 /* Returns whether the finding stops a job at that moment. */
 bool finding_refuses(const Finding *f, Moment moment);
 /* Returns the finding as a job reports it: host, cause and next command. Caller frees; NULL on OOM. */

@@ -4,9 +4,65 @@
 
 #include <inttypes.h>
 
+#include "inspect/certificate-dates.h"
+#include "inspect/start-failure.h"
 #include "subjects.h"
 
 /* ---- the cluster ---- */
+
+/* Returns a voter's host with data that a rescue could use, this host before others; else NULL. */
+static const ViewHost *find_survivor(const View *v) {
+        const ViewHost *found = NULL;
+
+        FOREACH_VIEW_HOST (h, v) {
+                const ViewMember *m = view_member_at(v, h->address);
+
+                if (m && !m->learner && host_has_usable_data(&h->facts) && (!found || h->this_host))
+                        found = h;
+        }
+
+        return found;
+}
+
+static void advise_on_lost_quorum(const View *v, Finding *f) {
+        const ViewHost *survivor = find_survivor(v), *backup = view_newest_backup(v);
+        bool any_examined = false;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                any_examined = any_examined || view_facts(v, m->address);
+
+        if (survivor || !any_examined)
+                finding_command(f, survivor && !survivor->this_host ? survivor->address : NULL,
+                                "dhetcd rescue # only shows a plan; first try to start the members that do not answer");
+        else if (backup)
+                finding_command(f, backup->this_host ? NULL : backup->address,
+                                "dhetcd restore %s # the newest backup; no host that answers has usable data",
+                                shell_word(backup->facts.backup.job, "BACKUP"));
+        else
+                finding_command(f, NULL, "dhetcd restore FILE # no host that answers has usable data, or a backup");
+}
+
+/* Returns whether a quorum would form if the members started that have failed with their data intact. */
+static bool can_be_started(const View *v) {
+        size_t failed = 0;
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                const HostFacts *facts = view_facts(v, m->address);
+                _cleanup_free_ char *failure = start_failure_of(facts);
+
+                failed += !m->learner && m->silent && failure && host_has_usable_data(facts);
+        }
+
+        return view_voters_alive(v) + failed > view_voters(v) / 2;
+}
+
+static bool any_has_expired(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if ((view_member_at(v, h->address) && member_has_expired(&h->facts, 0)) ||
+                    (h->this_host && root_client_has_expired(&h->facts, 0)))
+                        return true;
+        return false;
+}
 
 void check_cluster_silent(Examiner *e) {
         const ViewHost *own = view_this_host(e->view);
@@ -16,9 +72,10 @@ void check_cluster_silent(Examiner *e) {
                 return;
 
         f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member returns the member list");
-        if (view_quorum_is_lost(e->view))
-                finding_command(f, NULL,
-                                "dhetcd rescue # only shows a plan; first try to start the members that do not answer");
+        if (any_has_expired(e->view))
+                finding_command(f, NULL, "dhetcd renew # the expired certificates come first");
+        else if (view_quorum_is_lost(e->view) && !can_be_started(e->view))
+                advise_on_lost_quorum(e->view, f);
         else
                 finding_command(f, NULL, "dhetcd cluster # shows what each member answers");
 }
@@ -85,6 +142,19 @@ void check_split_undecided(Examiner *e) {
         report_impostors(e);
 }
 
+void check_auth(Examiner *e) {
+        if (e->view->cluster.auth_off)
+                finding_command(finding_add(e, NULL, NULL, "etcd's authentication is off"), NULL, "%s auth enable",
+                                DH_ETCDCTL);
+}
+
+static bool all_data_agrees(const View *v) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!m->learner && m->data != DATA_AGREES)
+                        return view_voters(v) == 1;
+        return true;
+}
+
 void check_alarm(Examiner *e) {
         _cleanup_free_ char *text = view_explain_alarms(e->view, /* by_address= */ e->moment != MOMENT_DOCTOR);
         Finding *f;
@@ -93,7 +163,12 @@ void check_alarm(Examiner *e) {
                 return;
 
         f = finding_add(e, NULL, NULL, "%s", text ?: e->view->cluster.alarms);
-        finding_command(f, NULL, "%s alarm list # once the cause is fixed: alarm disarm", DH_ETCDCTL);
+        if (!strstr(e->view->cluster.alarms, "CORRUPT"))
+                finding_command(f, NULL, "dhetcd defrag --compact # discards the keys' history, and clears the alarm");
+        else if (all_data_agrees(e->view))
+                finding_command(f, NULL, "%s alarm disarm # all voters have the same data now", DH_ETCDCTL);
+        else
+                finding_command(f, NULL, "%s alarm list # once the cause is fixed: alarm disarm", DH_ETCDCTL);
         finding_message(f, "%s", text ?: e->view->cluster.alarms);
 }
 
@@ -152,6 +227,23 @@ void check_data(Examiner *e) {
                                         DH_ETCDCTL);
                 }
         }
+}
+
+void check_data_damaged(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        _cleanup_free_ char *failure = start_failure_of(facts);
+        const ViewHost *survivor = find_survivor(e->view);
+        Finding *f;
+
+        if (m->learner || !host_data_is_damaged(facts))
+                return;
+
+        f = finding_add(e, m->address, NULL, "etcd does not start: %s", failure ?: "?");
+        if (e->view->cluster.source == LIST_OF_QUORUM && survivor)
+                finding_command(f, survivor->this_host ? NULL : survivor->address,
+                                "dhetcd replace --move-data-aside %s %s # it gets the others' data", m->address,
+                                m->address);
+        else
+                advise_on_lost_quorum(e->view, f);
 }
 
 void check_data_unknown(Examiner *e) {
@@ -255,13 +347,20 @@ void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *fact
 
 void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         const char *state = facts ? facts->unit.active_state : NULL;
+        _cleanup_free_ char *failure = start_failure_of(facts), *command = NULL;
         Finding *f;
 
         if (m->learner || member_answers(m) || member_runs_without_status(m) || member_never_started(m) ||
             is_nowhere(facts))
                 return;
+        if (e->moment == MOMENT_DOCTOR && host_data_is_damaged(facts))
+                return;
 
-        if (state)
+        if (failure) {
+                f = finding_add(e, m->address, NULL, "etcd does not start: %s; %s is %s on that host", failure,
+                                DH_ETCD_UNIT, state ?: "unknown");
+                command = start_failure_command(failure, facts);
+        } else if (state)
                 f = finding_add(e, m->address, NULL, "%s; %s is %s on that host", m->error ?: "no answer", DH_ETCD_UNIT,
                                 state);
         else
@@ -269,7 +368,9 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                                 DH_ETCD_UNIT);
         set_unhealthy_message(e, f, m);
 
-        if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
+        if (command)
+                finding_command(f, m->address, "%s && systemctl restart --no-block %s", command, DH_ETCD_UNIT);
+        else if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
                 finding_command(f, m->address, "systemctl start %s # if that host is off, boot it first", DH_ETCD_UNIT);
         else if (!facts)
                 finding_command(f, NULL,

@@ -3,6 +3,7 @@
 /* Room: etcd stops when its file system is full, and refuses writes when its database reaches the quota. */
 
 #include <inttypes.h>
+#include <time.h>
 
 #include "subjects.h"
 
@@ -35,6 +36,63 @@ static bool has_data(const HostFacts *facts) {
         return facts && streq(facts->data_directory.state, "in-use");
 }
 
+const char *room_hint(const HostFacts *facts, char ret[static ROOM_HINT_SIZE]) {
+        uint64_t bytes = 0;
+
+        if (facts->n_set_aside == 0)
+                return "";
+
+        FOREACH_ITEM (folder, facts, set_aside)
+                bytes += folder->bytes;
+        (void) snprintf(ret, ROOM_HINT_SIZE,
+                        ". Data that earlier jobs have set aside takes %" PRIu64
+                        " MiB. To list and delete it: dhetcd prune-data",
+                        bytes / MIB);
+        return ret;
+}
+
+char *aside_to_text(const AsideFacts *folder) {
+        time_t seconds = (time_t) (folder->usec / USEC_PER_SEC);
+        char date[32] = "?", *text;
+        struct tm tm;
+
+        if (gmtime_r(&seconds, &tm))
+                (void) strftime(date, sizeof(date), "%F %R UTC", &tm);
+
+        text = format("%s: %" PRIu64 " MiB, of job %s, %s", folder->path, folder->bytes / MIB, folder->job, date);
+        if (text)
+                text_make_printable(text);
+        return text;
+}
+
+void check_set_aside(Examiner *e, const ViewHost *h) {
+        FOREACH_ITEM (folder, &h->facts, set_aside) {
+                _cleanup_free_ char *text = aside_to_text(folder);
+
+                finding_command(finding_add(e, h->address, folder->path, "%s", text ?: folder->path), NULL,
+                                "dhetcd prune-data # once it is no longer needed");
+        }
+}
+
+/* The present data stays on the disk, and the new data begins without WAL files. */
+void check_room_afterwards(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        uint64_t free_bytes = bytes_of(facts->data_directory.free_bytes), size = e->view->job.backup_bytes;
+        uint64_t needed = size + reserve_of(&(HostFacts){}, size);
+
+        if (!e->view->job.from_backup)
+                needed = bytes_of(facts->data_directory.used_bytes) + reserve_of(facts, view_db_size(e->view));
+        if (h->role == ROLE_LEFT || !has_data(facts) || free_bytes >= needed)
+                return;
+
+        finding_add(e, h->address, NULL,
+                    "the file system of %s has %" PRIu64
+                    " MiB free, and with its WAL files the new data will grow to %" PRIu64
+                    " MiB. etcd stops when it runs out of room. Once the cluster works, delete the old data: dhetcd "
+                    "prune-data",
+                    facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB);
+}
+
 void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         uint64_t free_bytes, needed;
         Finding *f;
@@ -51,9 +109,13 @@ void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts)
                         "the file system of %s has %" PRIu64 " MiB free; etcd needs %" PRIu64
                         " MiB for its WAL files and for its database to grow",
                         facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB);
-        finding_command(f, m->address, "df -h %s # free some space%s",
-                        shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
-                        facts->state_with_data ? "; dhetcd's backups in " DHETCD_STATE_DIR " are on it too" : "");
+        if (facts->n_set_aside > 0)
+                finding_command(f, NULL, "dhetcd prune-data # lists the data that jobs have set aside, and asks");
+        else
+                finding_command(f, m->address, "df -h %s # free some space%s",
+                                shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
+                                facts->state_with_data ? "; dhetcd's backups in " DHETCD_STATE_DIR " are on it too"
+                                                       : "");
 }
 
 void check_backup_room(Examiner *e, const ViewHost *h) {
@@ -69,15 +131,15 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
         if (free_bytes < needed)
                 finding_add(e, NULL, NULL,
                             "this host: %s has %" PRIu64 " MiB free, and the backup needs %" PRIu64
-                            " MiB. Free some space on its file system; see \"df -h %s\"",
-                            dir, free_bytes / MIB, needed / MIB, dir);
+                            " MiB. Free some space on its file system; see \"df -h %s\"%s",
+                            dir, free_bytes / MIB, needed / MIB, dir, with_data ? ROOM_HINT(&h->facts) : "");
         else if (with_data && has_data(&h->facts) && free_bytes < db_size + reserve)
                 finding_add(e, NULL, NULL,
                             "this host: %s is on the file system of etcd's data, which has %" PRIu64
                             " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
                             " MiB that it needs for its WAL files and for its database to grow. Free some space, or "
-                            "keep fewer backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list",
-                            dir, free_bytes / MIB, db_size / MIB, reserve / MIB);
+                            "keep fewer backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list%s",
+                            dir, free_bytes / MIB, db_size / MIB, reserve / MIB, ROOM_HINT(&h->facts));
 }
 
 /* A new node holds the database twice while it receives it. */

@@ -34,10 +34,10 @@ bool a_job_may_be_at_work(const View *v);
 void add_unchecked(Examiner *e, const char *host, const char *what, const char *why);
 
 /* members.c */
-ClusterCheck check_cluster_silent, check_split, check_split_undecided, check_alarm, check_removal_quorum, check_data,
-        check_data_unknown;
-MemberCheck check_dead_learner, check_learner_left, check_new_learner, check_phantom_voter, check_voter_silent,
-        check_voter_behind;
+ClusterCheck check_cluster_silent, check_split, check_split_undecided, check_alarm, check_auth, check_removal_quorum,
+        check_data, check_data_unknown;
+MemberCheck check_data_damaged, check_dead_learner, check_learner_left, check_new_learner, check_phantom_voter,
+        check_voter_silent, check_voter_behind;
 
 /* peers.c */
 HostCheck check_new_node_paths, check_peers;
@@ -47,8 +47,13 @@ ClusterCheck check_backup_verified, check_backup_copies, check_keys_fell, check_
 HostCheck check_notification_set, check_notification_delivered;
 
 /* room.c */
-HostCheck check_backup_room, check_new_node_room;
+HostCheck check_backup_room, check_new_node_room, check_room_afterwards, check_set_aside;
 MemberCheck check_member_room, check_quota, check_fragmentation;
+/* Returns the end of a message about room: what the host has set aside, and how to delete it; or "". */
+#define ROOM_HINT_SIZE 160U
+#define ROOM_HINT(facts) room_hint(facts, (char[ROOM_HINT_SIZE]){ 0 })
+const char *room_hint(const HostFacts *facts, char ret[static ROOM_HINT_SIZE]);
+char *aside_to_text(const AsideFacts *folder); /* its path, size, job and date; caller frees */
 
 /* startup.c */
 HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_unit_masked, check_start_blocked, check_proxy,

@@ -65,6 +65,24 @@ static bool examine_config(Examiner *e, const ViewHost *h) {
         return true;
 }
 
+/* The user etcd chooses both paths, and so makes the copy. */
+static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        _cleanup_free_ char *copy = NULL;
+
+        if (streq(facts->data_directory.state, "in-use"))
+                copy = format(" && runuser -u etcd -- cp -aT %s/. %s/member/wal",
+                              shell_word(facts->config.wal_dir, "WAL-DIR"),
+                              shell_word(facts->data_directory.path, "DATA-DIR"));
+
+        refuse(finding_add(e, h->address, NULL,
+                           "%s has wal-dir: %s, which a rollback could not restore. To keep the WAL in the data "
+                           "directory, run%s: systemctl stop dh-etcd%s && sed -i '/^wal-dir:/d' %s%s",
+                           DH_ETCD_CONFIG, facts->config.wal_dir, h->this_host ? "" : " on that host", copy ?: "",
+                           DH_ETCD_CONFIG, copy ? " && systemctl start --no-block dh-etcd" : ""),
+               h, -EUCLEAN);
+}
+
 /* The present data is kept as it is. What lies outside of the data directory would be the same for old and new data. */
 static void examine_data(Examiner *e, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
@@ -80,11 +98,7 @@ static void examine_data(Examiner *e, const ViewHost *h) {
                                    path, facts->data_directory.state ?: "unknown"),
                        h, -ENOENT);
         else if (facts->config.wal_dir)
-                refuse(finding_add(e, h->address, NULL,
-                                   "%s has wal-dir: %s, which a rollback could not restore. Stop %s, move that "
-                                   "directory to %s/member/wal, and remove the line",
-                                   DH_ETCD_CONFIG, facts->config.wal_dir, DH_ETCD_UNIT, path),
-                       h, -EUCLEAN);
+                refuse_wal_dir(e, h);
         else if (keeps_data && facts->data_directory.link)
                 refuse(finding_add(e, h->address, NULL,
                                    "%s/%s is a symbolic link, whose target a rescue could not restore. Stop %s, and "
@@ -154,9 +168,10 @@ static uint64_t bytes_of(int64_t fact) {
 static uint64_t bytes_in_state(const Examiner *e, const ViewHost *h) {
         bool saves = h->this_host && e->view->cluster.source == LIST_OF_QUORUM && !h->facts.backup_directory.path;
 
+        /* A trial has its copy there too. That of a backup replaces the backup; a rescue's is gone before the real one is made. */
         if (!e->view->job.from_backup)
-                return 0;
-        return e->view->job.backup_bytes + (saves ? view_db_size(e->view) : 0);
+                return h->facts.state_with_data ? 0 : bytes_of(h->facts.data_directory.used_bytes) + WAL_MARGIN;
+        return e->view->job.backup_bytes + WAL_MARGIN + (saves ? view_db_size(e->view) : 0);
 }
 
 void check_room_beside_data(Examiner *e, const ViewHost *h) {
@@ -178,8 +193,9 @@ void check_room_beside_data(Examiner *e, const ViewHost *h) {
 
         if (free_bytes < needed)
                 refuse(finding_add(e, h->address, NULL,
-                                   "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed",
-                                   facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB),
+                                   "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed%s",
+                                   facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB,
+                                   ROOM_HINT(facts)),
                        h, -ENOSPC);
 }
 

@@ -62,3 +62,6 @@ int remove_late_nodes(Work *w, char **reterr) _must_check_;
         .undo_commit = undo_members,            \
         .undo_late = remove_late_nodes
 /* clang-format on */
+
+/* Asks the host of the member that the job replaces, unless that is this host. */
+bool old_member_has_expired(Work *w);

@@ -4,11 +4,13 @@
 
 #include <inttypes.h>
 
+#include "add.h"
 #include "basic/error.h"
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"
 #include "engine/retry.h"
 #include "engine/steps/choose-hosts.h"
+#include "inspect/certificate-dates.h"
 #include "preflight.h"
 
 #define ALREADY_MEMBERS "the nodes are already members of the cluster"
@@ -144,6 +146,51 @@ static int plan_without_old(Work *w, View *v, char **reterr) {
         return 0;
 }
 
+bool old_member_has_expired(Work *w) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        SshOptions ssh = work_ssh_options(w);
+
+        return address_is_local(w->request->old) == 0 &&
+               host_client_new(w->request->old, /* local= */ false, &ssh, w->cancel_fd, &client) >= 0 &&
+               host_describe(client, CALL_TIMEOUT, &facts, NULL) >= 0 && member_has_expired(&facts, 0);
+}
+
+static int plan_as_dead(Work *w, const EtcdMember *old, const char *state) {
+        int r;
+
+        r = choose_old_member(w, old);
+        if (r < 0)
+                return r;
+
+        work_old_member(w)->role = ROLE_LEFT;
+        work_old_member(w)->reach = REACH_LOST;
+        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s %s, and leaves the cluster before %s is added",
+                   w->request->old, state, w->request->nodes[0]);
+        return 0;
+}
+
+/* It may still vote over its open connections, but no new node could connect to it. */
+static int plan_expired(Work *w, View *v, const EtcdMember *old, char **reterr) {
+        int r;
+
+        r = view_query_members(w, v);
+        if (r < 0)
+                return r;
+
+        if (v->cluster.leader != old->id)
+                return plan_as_dead(w, old, "has an expired certificate");
+
+        if (view_voters(v) < 3)
+                return fail(reterr, -EKEYEXPIRED,
+                            "%s has an expired certificate, and the quorum needs it. Run: dhetcd renew",
+                            w->request->old);
+        return fail(reterr, -EKEYEXPIRED,
+                    "%s has an expired certificate, and is the leader. To have another one elected, run on that host: "
+                    "systemctl stop " DH_ETCD_UNIT,
+                    w->request->old);
+}
+
 /* The member in whose place the new node comes is alive, and then one like the others until it leaves. Or it is dead,
  * and is added to the roster here, as a lost host. */
 static int plan_old(Work *w, View *v, char **reterr) {
@@ -158,6 +205,9 @@ static int plan_old(Work *w, View *v, char **reterr) {
         if (!old)
                 return plan_without_old(w, v, reterr);
 
+        if (quorum_peer_answers(w, old->peer_urls[0]) && old_member_has_expired(w))
+                return plan_expired(w, v, old, reterr);
+
         r = wait_for_member(w, v, old, &why);
         if (r >= 0) {
                 w->needless = streq(w->request->nodes[0], w->request->old) ? ALREADY_MEMBERS : NULL;
@@ -167,15 +217,7 @@ static int plan_old(Work *w, View *v, char **reterr) {
         if (r != -EHOSTDOWN || quorum_peer_answers(w, old->peer_urls[0]))
                 return fail(reterr, r, "%s", error_text(why, r));
 
-        r = choose_old_member(w, old);
-        if (r < 0)
-                return r;
-
-        work_old_member(w)->role = ROLE_LEFT;
-        work_old_member(w)->reach = REACH_LOST;
-        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s is dead, and leaves the cluster before %s is added",
-                   w->request->old, w->request->nodes[0]);
-        return 0;
+        return plan_as_dead(w, old, "is dead");
 }
 
 /* ---- all of it ---- */

@@ -287,7 +287,7 @@ static int prove_made(Work *w, char **reterr) {
         if (r < 0)
                 return r;
 
-        return proof_run(w, b, w->job, &facts, reterr);
+        return proof_run(w, b, w->job, &facts, /* mending= */ NULL, reterr);
 }
 
 static int night_prove_apply(void *world, char **reterr) {

@@ -10,6 +10,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/rolling-restart.h"
 #include "engine/notes.h"
+#include "engine/steps/trial.h"
 
 #define SLOW_BYTES_PER_SEC (2 * MIB) /* for the deadline */
 #define BYTES_PER_SEC (50 * MIB)     /* for the forecast */
@@ -33,12 +34,18 @@ static int check_host(Work *w, Host *h, char **reterr) {
 }
 
 static int defrag_check_apply(void *world, char **reterr) {
-        return on_hosts(world, is_chosen, check_host, reterr);
+        int r;
+
+        r = on_hosts(world, is_chosen, check_host, reterr);
+        if (r < 0)
+                return r;
+
+        return trial_pass(world, &(Trial){ .wanted = is_chosen, .start_only = true }, reterr);
 }
 
 const Step step_defrag_check = {
         .name = "defrag-check",
-        .title = "Checking that each host has etcdutl, and can replace its database",
+        .title = "Checking that each host can replace its database, and start its etcd again",
         .asks = CHANGES_MEMBERS,
         .refuses = true,
         .apply = defrag_check_apply,

@@ -6,6 +6,7 @@
 
 #include "engine/steps/skeleton.h"
 #include "engine/work.h"
+#include "etcd/etcd-mend.h"
 #include "inspect/view.h"
 
 #define MIB ((uint64_t) 1 << 20)
@@ -23,11 +24,6 @@ DECLARE_RECORD_PART(DefragNotes, defrag_notes);
 
 /* Returns the size at which a member raises NOSPACE. `facts` count where the member serves no metrics. */
 uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts);
-
-/* Returns whether a database of that size leaves clients room to write. */
-static inline bool fits_quota(uint64_t size, uint64_t quota) {
-        return size <= quota - quota / 20;
-}
 
 /* For Plan.missing. Each returns a sentence or NULL; the caller frees it. */
 char *compact_missing(Work *w);

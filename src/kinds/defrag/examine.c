@@ -10,22 +10,16 @@
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
+#include "inspect/checks/subjects.h"
 
 #define GAIN_MIN (16 * MIB) /* and a tenth of the database */
-#define WAL_ROOM (128 * MIB)
-#define QUOTA_DEFAULT (2048 * MIB)
+#define ROOM_MARGIN (16 * MIB)
 #define LITTLE_GAIN "no member would gain a tenth of its database and 16 MiB"
 
 uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts) {
-        long long configured;
-
         if (m->has_metrics)
                 return m->metrics.quota ?: UINT64_MAX;
-
-        configured = strtoll(json_get_string(facts->config.settings, "quota-backend-bytes") ?: "0", NULL, 10);
-        if (configured < 0)
-                return UINT64_MAX;
-        return (uint64_t) configured ?: QUOTA_DEFAULT;
+        return host_facts_quota(facts);
 }
 
 static int leave_out_dead(Work *w, Examined *x, char **reterr) {
@@ -66,9 +60,9 @@ static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
         return size >= used + GAIN_MIN && size - used >= size / 10;
 }
 
-/* The copy, and the new database that is made from it, lie beside the old one. */
-static int check_room(const Host *h, const ViewMember *m, char **reterr) {
-        uint64_t needed = m->status.db_size + m->status.db_size_in_use + WAL_ROOM;
+/* The new database lies beside the old one, while etcd is stopped. Nobody knows its size before a compaction; if it does not fit then, the member keeps the old one. */
+static int check_room(const Work *w, const Host *h, const ViewMember *m, char **reterr) {
+        uint64_t needed = ROOM_MARGIN + (OPTIONS(w, defrag_options).compact ? 0 : m->status.db_size_in_use);
         int64_t free_bytes = h->facts.data_directory.free_bytes;
 
         if (h->this_host && h->facts.state_with_data)
@@ -76,11 +70,12 @@ static int check_room(const Host *h, const ViewMember *m, char **reterr) {
         if (free_bytes >= 0 && (uint64_t) free_bytes >= needed)
                 return 0;
 
-        return fail(reterr, -ENOSPC,
-                    "%s: %" PRId64 " MiB are free beside etcd's data, and %" PRIu64
-                    " MiB are needed to defragment a copy of the database. Free some space on that host; see: df -h %s",
-                    h->address, free_bytes / (int64_t) MIB, needed / MIB,
-                    h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT);
+        return fail(
+                reterr, -ENOSPC,
+                "%s: %" PRId64 " MiB are free beside etcd's data, and %" PRIu64
+                " MiB are needed to defragment a copy of the database. Free some space on that host; see: df -h %s%s",
+                h->address, free_bytes / (int64_t) MIB, needed / MIB,
+                h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT, ROOM_HINT(&h->facts));
 }
 
 static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
@@ -105,7 +100,7 @@ static int choose_members(Work *w, const View *v, char **reterr) {
                 if (h->spared)
                         continue;
 
-                r = check_room(h, m, reterr);
+                r = check_room(w, h, m, reterr);
                 if (r < 0)
                         return r;
 
@@ -130,7 +125,7 @@ static int check_quorum(Work *w, char **reterr) {
 
         return fail(reterr, -EHOSTDOWN,
                     "member %s does not answer, so the quorum needs all of the other %zu, and none can be stopped. "
-                    "Bring it back, or remove it from the cluster: dhetcd remove %s",
+                    "To bring it back, see: dhetcd doctor. If it is permanently lost: dhetcd remove %s",
                     dead->address, alive, dead->address);
 }
 

@@ -9,6 +9,7 @@
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "engine/steps/choose-hosts.h"
+#include "inspect/certificate-dates.h"
 #include "renew.h"
 
 #define EXPIRY_MARGIN (15 * 60 * USEC_PER_SEC) /* a certificate must not expire between two restarts */
@@ -37,13 +38,12 @@ uint64_t member_expires(const Host *h) {
         return client < peer ? client : peer;
 }
 
+/* Without the root client of this host the job cannot restart the members one at a time either. */
 static const Host *find_expired(const Work *w) {
-        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                uint64_t soon = (uint64_t) h->facts.time_usec + EXPIRY_MARGIN;
-
-                if (member_expires(h) < soon)
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if ((host_is_member(h) && member_has_expired(&h->facts, EXPIRY_MARGIN)) ||
+                    (h->this_host && root_client_has_expired(&h->facts, EXPIRY_MARGIN)))
                         return h;
-        }
         return NULL;
 }
 
@@ -102,11 +102,9 @@ static bool names_the_roster(const Work *w, const HostFacts *facts) {
         return found == entries->n && found == work_members(w);
 }
 
-/* A host without data would found an empty cluster when it is restarted. */
 static int check_restartable(const Work *w, bool listed, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                if (!streq(h->facts.cluster_id, w->roster.cluster_id) ||
-                    !streq(h->facts.data_directory.state, "in-use"))
+                if (!streq(h->facts.cluster_id, w->roster.cluster_id))
                         return fail(reterr, -EUCLEAN,
                                     "%s is listed as a member, but has no data of this cluster. If it is not a member, "
                                     "remove it from initial-cluster in %s on every member",
@@ -129,8 +127,8 @@ static int plan_without_list(Work *w, Examined *x, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_gather_hosts(w, DETAIL_FACTS, &x->view);
-        if (r < 0)
+        r = view_gather_hosts(w, DETAIL_EXAMINE, &x->view);
+        if (r < 0 || find_expired(w))
                 return r;
 
         return examine_require_hosts(w, x, reterr);
@@ -221,11 +219,12 @@ static int announce(Work *w, const Host *expired) {
                 return r;
 
         if (expired)
-                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, expired,
-                           "A certificate of %s has expired, or will within minutes, so a member that restarts alone "
-                           "could not rejoin. All members are restarted together, and the cluster is unavailable "
-                           "during that time",
-                           expired->address);
+                work_event(
+                        w, EVENT_JOB_NOTE, LOG_WARNING, expired,
+                        "A certificate of %s has expired, or will within minutes, so the members cannot be restarted "
+                        "one at a time. All members are restarted together, and the cluster is unavailable "
+                        "during that time",
+                        expired->address);
         if (outside && expired)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "If the generator creates a new CA, the clients on %s need new files afterwards", outside);
@@ -243,14 +242,25 @@ static int announce(Work *w, const Host *expired) {
 }
 
 static int check_hosts(Work *w, Examined *x, char **reterr) {
+        _cleanup_free_ char *alarms = view_explain_alarms(&x->view, /* by_address= */ true);
         bool expired = find_expired(w);
         int r;
 
-        r = examine_require_hosts(w, x, reterr);
-        if (r < 0)
-                return fail_prefix(
-                        reterr, r,
-                        "a renewal needs the host of every member (if one is permanently lost: dhetcd remove ADDRESS)");
+        if (alarms && strstr(x->view.cluster.alarms, "CORRUPT"))
+                return fail(reterr, -EUCLEAN, "%s", alarms);
+
+        if (expired) {
+                r = partial_choose_members(w, &x->view, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        FOREACH_VIEW_HOST (h, &x->view)
+                if (h->error)
+                        return fail(reterr, h->error_code,
+                                    "a renewal needs the host of every member: %s. If it is permanently lost: dhetcd "
+                                    "remove %s",
+                                    h->error, h->address);
 
         if (expired)
                 r = check_restartable(w, x->view.cluster.list, reterr);
@@ -272,11 +282,18 @@ static int conclude(Work *w, Examined *x, char **reterr) {
         if (renewal_is_expired(w))
                 (void) json_object_clear(w->roster.baseline);
 
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (host_is_lost(h) && baseline_excuse(w->roster.baseline, "voter-silent", h->address) < 0)
+                        return -ENOMEM;
+
+        if (NOTES(w, renew_notes).no_quorum)
+                return 0;
         return announce(w, find_expired(w));
 }
 
 const Examination renew_examination = {
         .moment = MOMENT_MAINTENANCE,
+        .detail = DETAIL_EXAMINE,
         .list_members = list_members,
         .choose_hosts = choose_hosts,
         .check_hosts = check_hosts,

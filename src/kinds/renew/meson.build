@@ -4,10 +4,12 @@ kind_sources += files(
   'examine.c',
   'first-phase.c',
   'outside-clients.c',
+  'partial.c',
   'plan.c',
   'renew-finish.c',
   'renew-prepare.c',
   'renew-swap.c',
   'renew-trust.c',
+  'renew-try.c',
   'state.c',
 )

@@ -12,11 +12,12 @@ static const Step *const steps[] = {
         &step_renew_trust,    /* the first phase: everybody trusts the old and the new certificates */
         &step_renew_members,  /* one at a time */
         &step_renew_clients,  /* only where clients have certificates */
+        &step_renew_try,      /* each member's etcd starts with the new files */
         &step_renew_gate,     /* the point of no return */
         &step_renew_restart,  /* only where the certificates had expired */
         &step_renew_finish,
         &step_renew_retire,
-        STEP_VERIFY(.name = "verify", .title = "Verifying members, data and clients"),
+        STEP_VERIFY(.name = "verify", .title = "Verifying members, data and clients", .check = partial_needs_quorum),
         &step_unlock,
 };
 /* clang-format on */

@@ -16,7 +16,9 @@
 #define RESTART_SECONDS 5U
 
 static int restart_check(void *world, char **reterr) {
-        return renewal_is_expired(world) ? 1 : skip_step(reterr, NOT_EXPIRED);
+        if (!renewal_is_expired(world))
+                return skip_step(reterr, NOT_EXPIRED);
+        return partial_needs_quorum(world, reterr);
 }
 
 static int adopt_member(Host *h, const EtcdMember *m) {
@@ -84,9 +86,9 @@ static int restart_apply(void *world, char **reterr) {
 }
 
 static void restart_foresee(void *world, StepForecast *f) {
-        f->skipped = !renewal_is_expired(world);
+        f->skipped = restart_check(world, NULL) == 0;
         if (f->skipped) {
-                f->why = NOT_EXPIRED;
+                f->why = renewal_is_expired(world) ? NULL : NOT_EXPIRED;
                 return;
         }
 
@@ -158,6 +160,11 @@ static int summarize(Work *w, char **reterr) {
         seconds = (time_t) (first / USEC_PER_SEC);
         if (gmtime_r(&seconds, &tm))
                 (void) strftime(date, sizeof(date), "%F", &tm);
+        if (OPTIONS(w, renew_options).partial)
+                return note_summary(
+                        w, reterr,
+                        "the members that took part have new certificates, valid until %s.%s See: dhetcd doctor", date,
+                        NOTES(w, renew_notes).no_quorum ? " The cluster still has no quorum." : "");
         return note_summary(w, reterr, "every member has new certificates, valid until %s", date);
 }
 

@@ -10,11 +10,13 @@
 #include "deephaven/package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
+#include "engine/command-line.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
 #include "engine/steps/steps.h"
+#include "engine/steps/trial.h"
 #include "renew.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
@@ -84,6 +86,7 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, char **reterr) {
 
         const RenewRequest request = {
                 .phase = "prepare",
+                .any_issuer = NOTES(w, renew_notes).forced,
                 .number = h->number > 0 ? number : NULL,
                 .membership = &membership,
         };
@@ -107,8 +110,41 @@ static void warn_of_kept(Work *w, const Host *h, char *const *folders) {
                            h->address, names);
 }
 
+static int add_losses(const Host *h, char *const *losses, char ***all) {
+        _cleanup_free_ char *joined = strv_join(losses, " and "), *text = NULL;
+
+        if (strv_length(losses) == 0)
+                return 0;
+
+        text = joined ? format("%s: %s", h->address, joined) : NULL;
+        if (!text)
+                return -ENOMEM;
+
+        text_make_printable(text);
+        return strv_append(all, text);
+}
+
+/* The first phase has asked already. */
+static int check_losses(Work *w, char *const *losses, char **reterr) {
+        _cleanup_free_ char *text = strv_join(losses, "; ");
+
+        if (!losses)
+                return 0;
+        if (!text)
+                return -ENOMEM;
+
+        if (!OPTIONS(w, renew_options).drops_names && !NOTES(w, renew_notes).resumed)
+                return fail_with_option(
+                        w->request, "drop-names", reterr, -EKEYREJECTED,
+                        "the new certificates lack names or uses of the old ones. %s. If nothing depends on them",
+                        text);
+
+        work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, NULL, "These names or uses are dropped. %s", text);
+        return 0;
+}
+
 /* Fills in { ADDRESS: the member's future fact "tls" }. */
-static int prepare_hosts(Work *w, json_t *future, char **reterr) {
+static int prepare_hosts(Work *w, json_t *future, char ***losses, char **reterr) {
         _cleanup_free_ Prepared *all = calloc(w->roster.n_hosts, sizeof(Prepared));
         int result;
 
@@ -121,6 +157,7 @@ static int prepare_hosts(Work *w, json_t *future, char **reterr) {
 
                 result = fail_also(reterr, result, all[i].r, all[i].error);
                 warn_of_kept(w, h, all[i].answer.kept);
+                RET_GATHER(result, add_losses(h, all[i].answer.losses, losses));
                 (void) json_object_set(future, h->address, (json_t *) all[i].answer.tls);
                 renew_answer_done(&all[i].answer);
                 free(all[i].error);
@@ -141,7 +178,7 @@ static const char *date_of(uint64_t usec, char ret[static 32]) {
         return gmtime_r(&seconds, &tm) && strftime(ret, 32, "%F", &tm) > 0 ? ret : "?";
 }
 
-/* Nothing records who has made a certificate. One whose issuer has another name than the generator's is not its. */
+/* Nothing records who has made a certificate, so an issuer with another name is left to the operator. */
 static int check_port(const Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
                       uint64_t before, uint64_t after, char **reterr) {
         char present[256], generated[256], date[32];
@@ -152,11 +189,11 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
                 return fail(reterr, -EKEYREJECTED, "%s: the package has no %s certificate for it", h->address, port);
         if (!NOTES(w, renew_notes).forced &&
             X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
-                return fail(reterr, -EPERM,
-                            "%s: its %s certificate was not issued by config_generator.sh: the issuer is '%s', and the "
-                            "generator's is '%s'. Get a new certificate from that issuer. To replace it anyway: dhetcd "
-                            "renew --force",
-                            h->address, port, issuer_of(old, present), issuer_of(new, generated));
+                return fail_with_option(w->request, "force", reterr, -EPERM,
+                                        "%s: the issuer of its %s certificate is '%s', and that of the new one is "
+                                        "'%s'. If the present one comes from your own CA, get its successor there. If "
+                                        "config_generator.sh names each CA anew, or to replace it anyway",
+                                        h->address, port, issuer_of(old, present), issuer_of(new, generated));
         if (X509_cmp(old->items[0], new->items[0]) == 0 || (after <= before && after < now_real() + NOTICE_USEC))
                 return fail(reterr, -EKEYEXPIRED,
                             "%s: config_generator.sh has reused its old %s certificate or CA, which expires on %s. "
@@ -273,13 +310,14 @@ static int try_trust(Work *w, Host *h, char **reterr) {
 
 static int prepare_apply(void *world, char **reterr) {
         _cleanup_json_ json_t *future = json_object();
+        _cleanup_strv_ char **losses = NULL;
         Work *w = world;
         int r;
 
         if (!future)
                 return -ENOMEM;
 
-        r = prepare_hosts(w, future, reterr);
+        r = prepare_hosts(w, future, &losses, reterr);
         if (r < 0)
                 return r;
 
@@ -291,6 +329,21 @@ static int prepare_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = check_losses(w, losses, reterr);
+        if (r < 0)
+                return r;
+
+        r = renewal_check_allowed_names(w, reterr);
+        if (r < 0)
+                return r;
+
+        /* renew-trust may restart the members, before renew-try can have their new files. */
+        if (!renewal_is_expired(w)) {
+                r = trial_pass(w, &(Trial){ .start_only = true }, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         r = on_hosts(w, NULL, try_trust, reterr);
         if (r < 0)
                 return r;
@@ -300,7 +353,7 @@ static int prepare_apply(void *world, char **reterr) {
 
 static void prepare_foresee(void *world, StepForecast *f) {
         f->seconds = 2;
-        f->why = "the job is refused here if a member's certificate was not issued by the generator";
+        f->why = "the job is refused here if a new certificate has another issuer, or lacks a name of the old one";
 }
 
 const Step step_renew_prepare = {

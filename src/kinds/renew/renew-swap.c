@@ -167,7 +167,7 @@ const Step step_renew_clients = {
         .apply = clients_apply,
 };
 
-/* With expired certificates nothing can be tried before the restart, which ends the connections that hold the quorum
+/* With expired certificates the trial has to do. The restart ends the connections that hold the quorum
  * and so cannot be undone. */
 static int gate_apply(void *world, char **reterr) {
         return renewal_is_expired(world) ? 0 : gate_pass(world, MOMENT_MAINTAINED, /* survey= */ 0, reterr);

@@ -74,6 +74,9 @@ static int future_membership(const Work *w, MembershipRecord *ret) {
                 return r;
 
         FOREACH_ITEM (node, ret, members) {
+                if (!json_object_get(NOTES(w, renew_notes).tls, node->address)) /* --partial has left it out */
+                        continue;
+
                 node->tls = renewed_tls(w, node->address, &ret->pool);
                 if (!node->tls)
                         return -ENOMEM;

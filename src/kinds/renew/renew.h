@@ -13,11 +13,13 @@
 typedef struct RenewOptions {
         bool pauses;  /* the job ends after the first phase */
         bool resumes; /* it goes on after an earlier job's first phase */
+        bool drops_names, partial;
 } RenewOptions;
 DECLARE_RECORD_PART(RenewOptions, renew_options);
 
 typedef struct RenewNotes {
         bool expired;       /* the members are restarted together */
+        bool no_quorum;     /* too few members could start, so none is restarted: a rescue or a restore follows */
         bool resumed;       /* the package is that of an earlier job's first phase */
         bool forced;        /* --force was given, in this job or in its first phase */
         bool new_ca;        /* clients have to learn a CA */
@@ -37,6 +39,18 @@ uint64_t member_expires(const Host *h); /* the same for both ports of a host */
 
 /* Returns whether a member's certificate had expired when the job began. */
 bool renewal_is_expired(const Work *w);
+
+/* ---- partial.c: expired certificates, and members that are off or have no usable data ---- */
+
+/* Refuses the job for such a member or, with --partial, arranges the roster without it. */
+int partial_choose_members(Work *w, View *v, char **reterr) _must_check_;
+/* Step.check of the steps that need a quorum. */
+int partial_needs_quorum(void *world, char **reterr) _must_check_;
+
+/* ---- renew-try.c ---- */
+
+/* Fails if a member's allowed-cn accepts a peer's old certificate, but not its new one. */
+int renewal_check_allowed_names(const Work *w, char **reterr) _must_check_;
 
 /* ---- outside-clients.c ---- */
 
@@ -78,4 +92,4 @@ int renewal_finish_host(Work *w, Host *h, char **reterr) _must_check_;
 
 extern const Examination renew_examination;
 extern const Step step_renew_generate, step_renew_prepare, step_renew_backup, step_renew_trust, step_renew_members,
-        step_renew_clients, step_renew_gate, step_renew_restart, step_renew_finish, step_renew_retire;
+        step_renew_clients, step_renew_try, step_renew_gate, step_renew_restart, step_renew_finish, step_renew_retire;

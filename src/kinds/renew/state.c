@@ -5,10 +5,13 @@
 /* clang-format off */
 DEFINE_RECORD(RenewOptions, renew_options,
         FIELD(pauses, .key = "first-phase"),
+        FIELD(drops_names, .key = "drop-names"),
+        FIELD(partial),
         FIELD(resumes, .key = "continue"));
 
 DEFINE_RECORD(RenewNotes, renew_notes,
         FIELD(expired),
+        FIELD(no_quorum, .key = "no-quorum"),
         FIELD(resumed),
         FIELD(forced),
         FIELD(new_ca, .key = "new-ca"),

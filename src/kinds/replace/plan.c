@@ -34,10 +34,11 @@ static int remove_dead_check(void *world, char **reterr) {
                 return r;
         runs = (r >= 0 && s.member_id == old->member_id && s.leader != 0) ||
                (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
-        return runs ? fail(reterr, -EEXIST,
-                           "%s was dead, but is running again. To replace it anyway: dhetcd replace %s %s",
-                           old->address, old->address, w->request->nodes[0])
-                    : 1;
+        if (runs && !old_member_has_expired(w))
+                return fail(reterr, -EEXIST,
+                            "%s was dead, but is running again. To replace it anyway: dhetcd replace %s %s",
+                            old->address, old->address, w->request->nodes[0]);
+        return 1;
 }
 
 static void remove_dead_foresee(void *world, StepForecast *f) {

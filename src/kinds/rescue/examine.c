@@ -5,6 +5,7 @@
 
 #include "basic/error.h"
 #include "disk/lock-file.h"
+#include "engine/command-line.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
@@ -159,7 +160,7 @@ static int remember_voters(Work *w, const Examined *x, char **reterr) {
 }
 
 static int conclude(Work *w, Examined *x, char **reterr) {
-        _cleanup_free_ char *command = rescue_command(w);
+        _cleanup_free_ char *command = request_command(w->request, "yes-i-lose-quorum");
         int r;
 
         if (restore_backup(w)) {

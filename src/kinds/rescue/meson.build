@@ -10,6 +10,7 @@ kind_sources += files(
   'rescue-report.c',
   'rescue-start.c',
   'rescue-stop.c',
+  'rescue-try.c',
   'rescue-verify.c',
   'state.c',
 )

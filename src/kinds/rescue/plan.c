@@ -13,6 +13,7 @@ static const Step step_rescue_lock = {
 static const Step *const steps[] = {
         STEP_EXAMINE(.name = "rescue-probe", .title = "Checking whether the quorum is lost, and what is left"),
         &step_rescue_lock,    /* also from the job that is stuck */
+        &step_rescue_try,     /* etcd runs on a copy of the data that it will have */
         &step_rescue_stop,    /* etcd */
         &step_rescue_data,    /* the data directory moved aside; a copy of it, or a snapshot, in its place */
         &step_rescue_config,  /* initial-cluster = this member; force-new-cluster for one start */
@@ -32,6 +33,7 @@ const Plan plan_rescue = {
         PLAN_STEPS(steps),
         .examination = &rescue_examination,
         .verification = &rescue_verification,
+        .is_refusal = trial_has_failed,
         .state_free = restore_state_free,
         .undo_commit = rescue_stop_again,
         .describe_aftermath = describe_aftermath,

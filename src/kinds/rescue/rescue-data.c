@@ -23,26 +23,11 @@ static int use_copy(Work *w, Host *own, char **reterr) {
                                         FILL_TIMEOUT, reterr);
 }
 
-static int use_backup(Work *w, Host *own, char **reterr) {
-        _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
-        int r;
-
-        if (!cluster)
-                return -ENOMEM;
-
-        work_progress(w, "restoring %s", restore_backup(w)->path);
-        /* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
-        r = restore_stage_host(w, own, cluster, /* keep_used= */ true, reterr);
-        if (r < 0)
-                return r;
-        return restore_act(w, own, step_rescue_data.name, "swap", reterr);
-}
-
 static int rescue_data_apply(void *world, char **reterr) {
         Work *w = world;
 
         if (restore_backup(w))
-                return use_backup(w, work_this_host(w), reterr);
+                return restore_act(w, work_this_host(w), step_rescue_data.name, "swap", reterr);
         return use_copy(w, work_this_host(w), reterr);
 }
 

@@ -88,6 +88,9 @@ static void report_loss(Work *w, const Examined *x) {
                         "member had not yet recorded as committed. If several members survive, rescue the one with "
                         "the highest INDEX in: dhetcd cluster");
 
+        if (OPTIONS(w, rescue_options).compact)
+                line(w, "Lost: the history of all keys. Their current values stay.");
+
         FOREACH_VIEW_MEMBER (m, &x->view)
                 if (!streq(m->peer_url, work_this_host(w)->peer_url))
                         line(w,
@@ -103,11 +106,4 @@ void rescue_report_plan(Work *w, const Examined *x) {
         report_found(w, x);
         report_work(w, x);
         report_loss(w, x);
-}
-
-char *rescue_command(const Work *w) {
-        return format("dhetcd rescue --yes-i-lose-quorum%s%s%s%s",
-                      OPTIONS(w, restore_options).backup ? " --from-snapshot=" : "",
-                      OPTIONS(w, restore_options).backup ?: "", w->request->ends_job ? " " : "",
-                      w->request->ends_job ?: "");
 }

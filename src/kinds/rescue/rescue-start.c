@@ -130,12 +130,6 @@ static int rescue_start_apply(void *world, char **reterr) {
         return r < 0 ? r : rescue_start_alone(w, step_rescue_start.name, reterr);
 }
 
-static int rescue_start_prove(void *world, char **reterr) {
-        Work *w = world;
-
-        return cluster_prove_write(w, work_this_host(w), reterr);
-}
-
 /* The answer is 0, also to a later boot. */
 static int forget_boot(Work *w, char **reterr) {
         return NOTE(w, rescue_notes, boot, NULL, reterr);
@@ -192,6 +186,5 @@ const Step step_rescue_start = {
         .point_of_no_return = true,
         .check = rescue_start_check,
         .apply = rescue_start_apply,
-        .prove = rescue_start_prove,
         .happened = rescue_start_happened,
 };

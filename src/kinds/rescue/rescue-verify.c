@@ -4,6 +4,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/recover/left-out.h"
 #include "engine/steps/verify.h"
+#include "etcd/etcd-mend.h"
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 
@@ -39,6 +40,11 @@ static int adopt_rescued_cluster(Work *w, char **reterr) {
         r = rescue_wait_alone(w, timeout, reterr);
         if (r < 0)
                 return r;
+        r = etcd_make_writable(w->etcd, own->client_url, OPTIONS(w, rescue_options).compact,
+                               w->config->sync_timeout_usec, reterr);
+        if (r < 0)
+                return r;
+
         r = cluster_prove_write(w, own, reterr);
         if (r < 0)
                 return r;

@@ -10,11 +10,12 @@
 
 extern const Examination rescue_examination;
 extern const Verification rescue_verification;
-extern const Step step_rescue_stop, step_rescue_data, step_rescue_config, step_rescue_start, step_rescue_release;
+extern const Step step_rescue_try, step_rescue_stop, step_rescue_data, step_rescue_config, step_rescue_start,
+        step_rescue_release;
 
 /* A rescue from a backup has the options, the notes and the state of a restore too. */
 typedef struct RescueOptions {
-        bool confirmed;
+        bool confirmed, compact;
 } RescueOptions;
 DECLARE_RECORD_PART(RescueOptions, rescue_options);
 
@@ -35,7 +36,6 @@ DECLARE_RECORD_PART(RescueNotes, rescue_notes);
 
 /* rescue-report.c: logs the plan. */
 void rescue_report_plan(Work *w, const Examined *x);
-char *rescue_command(const Work *w); /* what really does it; caller frees */
 
 /* rescue-alone.c: waits until this member answers a linearizable read as a cluster of one voter. 0, or why not. */
 int rescue_wait_alone(Work *w, uint64_t timeout, char **reterr) _must_check_;

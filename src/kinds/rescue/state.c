@@ -4,6 +4,7 @@
 
 /* clang-format off */
 DEFINE_RECORD(RescueOptions, rescue_options,
+        FIELD(compact),
         FIELD(confirmed, .key = "yes-i-lose-quorum"));
 
 DEFINE_RECORD(RescueVoter, rescue_voter,

@@ -5,6 +5,8 @@
 
 static const JobOption options[] = {
         JOB_FLAG("yes-i-lose-quorum", "Carry out the rescue; without this, only the plan is shown"),
+        JOB_FLAG("compact", "Discard the history of all keys first"),
+        JOB_FLAG("without-authentication", "Leave authentication off if it is off in the backup"),
         { "job", 's' },
         { "from-snapshot", 's' },
         {},

@@ -9,11 +9,13 @@
 #include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
+#include "engine/command-line.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/recover/left-out.h"
 #include "engine/recover/lost-host.h"
+#include "inspect/start-failure.h"
 #include "restore.h"
 
 static RestoreState *state_of(const Work *w) {
@@ -149,6 +151,49 @@ static size_t leave_silent_out(Work *w, View *v) {
         return n;
 }
 
+static int leave_named_out(Work *w, View *v, char **reterr) {
+        _cleanup_free_ char *list = strdup(OPTIONS(w, restore_options).leave_out ?: "");
+        char *saved = NULL;
+
+        if (!list)
+                return -ENOMEM;
+
+        for (char *address = strtok_r(list, ", ", &saved); address; address = strtok_r(NULL, ", ", &saved)) {
+                const ViewMember *m = view_member_at(v, address);
+                Host *h = work_find_host(w, address);
+
+                if (!m || !h || h->this_host)
+                        return fail(reterr, -EINVAL,
+                                    "--leave-out: '%s' is not the address of another member; see: dhetcd cluster",
+                                    SHORT(address));
+                if (!host_is_member(h))
+                        continue;
+                if (member_answers(m) || member_runs_without_status(m) || quorum_peer_answers(w, h->peer_url))
+                        return fail(reterr, -EBUSY,
+                                    "%s cannot be left out while its etcd runs. On that host, run: systemctl disable "
+                                    "--now " DH_ETCD_UNIT,
+                                    address);
+
+                restore_say(w, "Left out: %s, as requested. It is removed from the clients' endpoints.", address);
+                leave_out(h, view_host(v, address));
+        }
+
+        return 0;
+}
+
+/* The trial decides, but a plan has none. */
+static void warn_of_failed_members(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_free_ char *failure = start_failure_of(&h->facts);
+
+                if (failure && !host_data_is_damaged(&h->facts))
+                        restore_say(w,
+                                    "Found: etcd on %s does not start (%s). The job is refused unless it does with the "
+                                    "restored data.",
+                                    h->address, failure);
+        }
+}
+
 static int find_cluster_id(Work *w, char **reterr) {
         const char *id = NULL;
 
@@ -253,11 +298,15 @@ static int examine_hosts(Work *w, Examined *x, char **reterr) {
 
         silent = leave_silent_out(w, v) + possible;
         if (silent > voters / 2 && !OPTIONS(w, restore_options).others_are_off)
-                return fail(reterr, -EHOSTUNREACH,
-                            "%zu of %zu members do not answer. If they are only unreachable from this host, they would "
-                            "continue as a second cluster. Bring them back, or make sure that they are off and add "
-                            "--others-are-off",
-                            silent, voters);
+                return fail_with_option(
+                        w->request, "others-are-off", reterr, -EHOSTUNREACH,
+                        "%zu of %zu members do not answer. If they are only unreachable from this host, they would "
+                        "continue as a second cluster. Bring them back, or make sure that they are off and run",
+                        silent, voters);
+
+        r = leave_named_out(w, v, reterr);
+        if (r < 0)
+                return r;
 
         r = find_cluster_id(w, reterr);
         if (r < 0)
@@ -268,6 +317,7 @@ static int examine_hosts(Work *w, Examined *x, char **reterr) {
         if (work_members(w) == 0)
                 return fail(reterr, -EHOSTUNREACH, "no member can take part in the restore");
         warn_of_unknown_members(w, v);
+        warn_of_failed_members(w);
 
         r = check_locks(w, reterr);
         if (r < 0)
@@ -283,7 +333,7 @@ static int take_baseline(Work *w, View *v) {
         _cleanup_(findings_done) Findings findings = {};
         int r;
 
-        if (v->cluster.source != LIST_OF_QUORUM || restore_backup(w)->locked_out)
+        if (v->cluster.source != LIST_OF_QUORUM || restore_backup(w)->locked_out || w->request->force)
                 return 0;
 
         r = view_gather_survey(w, 0, v);
@@ -307,7 +357,9 @@ static int conclude(Work *w, Examined *x, char **reterr) {
         if (x->view.cluster.source != LIST_OF_QUORUM)
                 restore_say(w,
                             "No quorum is reachable from this host, so the current data cannot be saved as a backup.");
-        restore_say(w, "Each member's current data is kept beside its data directory, and is never deleted.");
+        restore_say(
+                w,
+                "Each member's current data is kept beside its data directory until \"dhetcd prune-data\" deletes it.");
         if (!w->transaction)
                 return 0;
 

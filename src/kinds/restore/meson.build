@@ -6,6 +6,7 @@ kind_sources += files(
   'restore-data.c',
   'restore-start.c',
   'restore-swap.c',
+  'restore-try.c',
   'restore-unpack.c',
   'state.c',
 )

@@ -16,6 +16,7 @@ static const Step *const steps[] = {
         STEP_LOCK(.name = "restore-lock"),
         &step_restore_unpack, /* hosts that were installed anew get the backup's configuration */
         &step_restore_stage,  /* restored data beside the present data */
+        &step_restore_try,    /* each member's etcd runs on a copy of that */
         &step_restore_save,   /* a backup of the present data, where there is a quorum */
         &step_restore_block,  /* no boot starts dh-etcd from here on */
         &step_restore_config, /* the backup's passwords; members that are left out leave all files */
@@ -31,6 +32,7 @@ const Plan plan_restore = {
         PLAN_STEPS(steps),
         .examination = &restore_examination,
         .verification = &restore_verification,
+        .is_refusal = trial_has_failed,
         .state_free = restore_state_free,
         .decides_without_etcd = true,
         .finish_host = restore_finish_host,

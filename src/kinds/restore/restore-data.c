@@ -9,9 +9,11 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "engine/command-line.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/recover/left-out.h"
+#include "etcd/etcd-mend.h"
 #include "protocol/host-methods.h"
 #include "protocol/method-files.h"
 #include "remote/host-transfer.h"
@@ -54,15 +56,21 @@ static int check_programs(Work *w, bool *ret_bumps, char **reterr) {
         return 0;
 }
 
-/* Without a quorum the present revision may be unknown, and an earlier restore may have raised it. No cluster makes a
- * million revisions a second, so the time in microseconds is above all of them. */
-static int64_t choose_revision(const Backup *b, const View *v) {
-        int64_t known = b->revision, now = (int64_t) now_real();
+static int64_t highest_revision(const Backup *b, const View *v) {
+        int64_t known = b->revision;
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (member_answers(m) && m->status.revision > known)
                         known = m->status.revision;
-        return known + REVISION_MARGIN > now ? known + REVISION_MARGIN : now;
+        return known;
+}
+
+/* Without a quorum the present revision may be unknown, and an earlier restore may have raised it. No cluster makes a
+ * million revisions a second, so the time in microseconds is above all of them. */
+static int64_t choose_revision(const Backup *b, const View *v) {
+        int64_t least = highest_revision(b, v) + REVISION_MARGIN, now = (int64_t) now_real();
+
+        return least > now ? least : now;
 }
 
 static uint64_t old_cluster_id(const Backup *b, const View *v) {
@@ -72,13 +80,15 @@ static uint64_t old_cluster_id(const Backup *b, const View *v) {
         return strtoull(b->manifest.etcd_cluster_id ?: "0", NULL, 16);
 }
 
-static void report_backup(Work *w, bool bumps) {
+static void report_backup(Work *w, const View *v, bool bumps) {
         const Backup *b = restore_backup(w);
-        _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
+        _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", "), *keys = backup_compare_keys(w, b, v);
         char time[64];
 
         restore_say(w, "Found: %s was restored into a throwaway etcd and read: %" PRIu64 " KiB, revision %" PRId64 ".",
                     b->path, b->bytes >> 10, b->revision);
+        if (keys)
+                restore_say(w, "%s", keys);
         if (!b->has_manifest)
                 restore_say(w, "The backup has etcd's data only: no configuration, client folders, package or "
                                "cluster.cnf. The hosts keep theirs.");
@@ -105,6 +115,46 @@ static void report_backup(Work *w, bool bumps) {
                             b->revision);
 }
 
+/* A cluster that cannot be asked counts as one with authentication, which every installation begins with. */
+static int prove_and_mend(Work *w, const View *v, const HostFacts *own, char **reterr) {
+        _cleanup_free_ char *path = format("%s/mended.snapshot", w->dir), *why = NULL;
+        Backup *b = restore_backup(w);
+        Mending mending = {
+                .enables_auth = !v->cluster.auth_off && !OPTIONS(w, restore_options).without_auth,
+                .path = w->transaction ? path : NULL,
+        };
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (gets_data(w, h) && !fits_quota(b->bytes, host_facts_quota(&h->facts)))
+                        mending.shrinks = true;
+
+        r = proof_run(w, b, OPTIONS(w, restore_options).backup, own, &mending, &why);
+        (void) unlink(path);
+        if (r == -ENOKEY)
+                return fail_with_option(w->request, "without-authentication", reterr, r,
+                                        "%s. To let everybody read and write without a password", error_text(why, r));
+        if (r < 0)
+                return fail(reterr, r, "%s", error_text(why, r));
+
+        if (b->auth_off && mending.enables_auth)
+                restore_say(w,
+                            "Authentication is off in the backup. It is switched on before any member gets the data.");
+        else if (b->auth_off)
+                restore_say(w, "Authentication is off in the backup, and stays off: everybody can read and write "
+                               "without a password.");
+        if (b->has_alarm)
+                restore_say(w, "The backup has an alarm of etcd. It is cleared before any member gets the data.");
+        if (mending.shrinks)
+                restore_say(
+                        w,
+                        "Lost: the history of the backup's keys, because with it the database would be at its quota.");
+        return 0;
+}
+
 int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) {
         char token[SD_ID128_STRING_MAX], old[17];
         int64_t revision;
@@ -115,11 +165,11 @@ int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr)
         r = check_programs(w, &bumps, reterr);
         if (r < 0)
                 return r;
-        r = proof_run(w, restore_backup(w), OPTIONS(w, restore_options).backup, own, reterr);
+        r = prove_and_mend(w, v, own, reterr);
         if (r < 0)
                 return r;
 
-        report_backup(w, bumps);
+        report_backup(w, v, bumps);
         if (!w->transaction)
                 return 0;
 
@@ -129,10 +179,11 @@ int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr)
                 return r;
         revision = bumps ? choose_revision(restore_backup(w), v) : restore_backup(w)->revision;
         (void) snprintf(old, sizeof(old), "%" PRIx64, old_cluster_id(restore_backup(w), v));
+        /* etcdutl counts from the newest key in the file, which may be older than the backup's revision. */
         const RestoredCluster cluster = {
                 .token = sd_id128_to_string(id, token),
                 .bump = revision - restore_backup(w)->revision,
-                .revision = revision,
+                .revision = bumps ? highest_revision(restore_backup(w), v) + 1 : revision,
                 .old_cluster = old,
         };
         return NOTE(w, restore_notes, cluster, &cluster, reterr);
@@ -145,9 +196,8 @@ static bool link_backup(const Work *w) {
         _cleanup_free_ char *folder = format("%s/%s/" PACKAGE_FOLDER, DHETCD_HOST_DIR, w->job),
                             *to = format("%s/" BACKUP_SNAPSHOT, folder ?: "");
 
-        return job_id_is_valid(OPTIONS(w, restore_options).backup) && folder && to &&
-               mkdir_durable(folder, 0700) >= 0 &&
-               linkat(AT_FDCWD, restore_backup(w)->path, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
+        return restore_backup(w)->file && folder && to && mkdir_durable(folder, 0700) >= 0 &&
+               linkat(AT_FDCWD, restore_backup(w)->file, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
 }
 
 typedef struct Delivery {
@@ -182,7 +232,7 @@ static int deliver_backup(Work *w, Host *h, char **reterr) {
         return host_send_file(h->client, &transfer, reterr);
 }
 
-int restore_stage_host(Work *w, Host *h, const char *cluster, bool keep_used, char **reterr) {
+int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, bool keep_used, char **reterr) {
         const RestoredCluster *note = NOTES(w, restore_notes).cluster;
         int r;
 
@@ -208,7 +258,7 @@ int restore_stage_host(Work *w, Host *h, const char *cluster, bool keep_used, ch
                 .bump = note->bump,
                 .keep_used = keep_used,
         };
-        return host_restore(h->client, w->job, w->step->name, &request, STAGE_TIMEOUT, reterr);
+        return host_restore(h->client, w->job, step, &request, STAGE_TIMEOUT, reterr);
 }
 
 int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) {

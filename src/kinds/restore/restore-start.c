@@ -278,7 +278,8 @@ static int adopt_restored_cluster(Work *w, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return 0;
+
+        return cluster_prove_write(w, roster_next(&w->roster, HOSTS_MEMBERS, NULL), reterr);
 }
 
 const Verification restore_verification = {

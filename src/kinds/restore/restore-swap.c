@@ -21,7 +21,7 @@ static bool has_quorum(const Work *w) {
 static int stage_member(Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
 
-        return cluster ? restore_stage_host(w, h, cluster, /* keep_used= */ false, reterr) : -ENOMEM;
+        return cluster ? restore_stage_host(w, h, w->step->name, cluster, /* keep_used= */ false, reterr) : -ENOMEM;
 }
 
 static int restore_stage_apply(void *world, char **reterr) {

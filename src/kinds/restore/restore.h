@@ -13,19 +13,21 @@
 #include "engine/backup/proof.h"
 #include "engine/left-to-do.h"
 #include "engine/steps/skeleton.h"
+#include "engine/steps/trial.h"
 #include "engine/work.h"
 #include "inspect/view.h"
 
 extern const Examination restore_examination;
 extern const Verification restore_verification;
-extern const Step step_restore_unpack, step_restore_stage, step_restore_save, step_restore_block, step_restore_config,
-        step_restore_swap, step_restore_decide, step_restore_start;
+extern const Step step_restore_unpack, step_restore_stage, step_restore_try, step_restore_save, step_restore_block,
+        step_restore_config, step_restore_swap, step_restore_decide, step_restore_start;
 
 /* ---- state.c ---- */
 
 typedef struct RestoreOptions {
         const char *backup; /* a job of this host, or a file */
-        bool others_are_off;
+        bool others_are_off, without_auth;
+        const char *leave_out; /* addresses, with commas between them */
 } RestoreOptions;
 DECLARE_RECORD_PART(RestoreOptions, restore_options);
 
@@ -69,7 +71,8 @@ static inline bool host_is_fresh(const Work *w, const Host *h) {
 int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) _must_check_;
 /* Stages the backup's data on a host, as a member of that initial-cluster. With `keep_used`, an undo keeps the data
  * if etcd has run on it. Safe to call from on_hosts(). */
-int restore_stage_host(Work *w, Host *h, const char *cluster, bool keep_used, char **reterr) _must_check_;
+int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, bool keep_used,
+                       char **reterr) _must_check_;
 /* Calls an action of Restore that takes no more than what the roster says. Safe to call from on_hosts(). */
 int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) _must_check_;
 /* Returns the backup's passwords for a request to Configure, or NULL if it has none. */
@@ -78,6 +81,11 @@ const json_t *restore_passwords(const Work *w);
 int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) _must_check_;
 /* Logs a line of the plan; a probe returns it among its notes. */
 void restore_say(Work *w, const char *format, ...) _printf_(2, 3);
+
+/* ---- restore-try.c ---- */
+
+/* Returns the trial of the data that a step has staged. */
+Trial restore_trial(const Work *w, const char *staged_by);
 
 /* ---- restore-start.c ---- */
 

@@ -7,6 +7,8 @@
 /* clang-format off */
 DEFINE_RECORD(RestoreOptions, restore_options,
         FIELD(backup, .key = "from-snapshot"),
+        FIELD(without_auth, .key = "without-authentication"),
+        FIELD(leave_out, .key = "leave-out"),
         FIELD(others_are_off, .key = "others-are-off"));
 
 DEFINE_RECORD(RestoredCluster, restored_cluster,

@@ -5,6 +5,9 @@
 
 static const JobOption options[] = {
         JOB_FLAG("others-are-off", "Restore although most members do not answer, because they are off"),
+        JOB_VALUE("leave-out", "ADDRESSES", "Restore without these members, whose etcd does not run"),
+        JOB_FLAG("without-authentication", "Leave authentication off if it is off in the backup"),
+        { "force", 'b' },
         { "job", 's' },
         { "from-snapshot", 's', .required = true },
         {},

@@ -100,7 +100,7 @@ static int prove_apply(void *world, char **reterr) {
         r = describe_this_host(w, &facts, reterr);
         if (r < 0)
                 return r;
-        r = proof_run(w, b, name, &facts, reterr);
+        r = proof_run(w, b, name, &facts, /* mending= */ NULL, reterr);
         if (r < 0)
                 return r;
         return summarize(w, b, reterr);

@@ -22,8 +22,8 @@ HELD_AT = "run.preflight.before-intent"
 # Nothing of an addition comes there; or only a question, which changes nothing: host.Describe and others stand for these.
 ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
-             "host.DeliverBackup.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
+             "host.DeliverBackup.", "host.TryMember.", "host.PruneData.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 

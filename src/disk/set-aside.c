@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "set-aside.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+#include "data-directory.h"
+#include "data-owner.h"
+#include "data-path.h"
+#include "deephaven/yaml/config-yaml.h"
+#include "lock-file.h"
+#include "protocol/job-kind.h"
+
+#define FOLDERS_MAX 256U
+#define ENTRIES_MAX 4096U
+#define MARK ".dhetcd-"
+
+typedef struct Search {
+        HostFacts *facts;
+        char *const *in_use; /* paths without links */
+        const char *open_job;
+} Search;
+
+static bool find_job(const char *name, char ret[static JOB_ID_DIGITS + 1]) {
+        const char *mark = strstr(name, MARK), *next;
+
+        if (!mark)
+                return false;
+        while ((next = strstr(mark + 1, MARK)))
+                mark = next;
+
+        (void) snprintf(ret, JOB_ID_DIGITS + 1, "%.*s", (int) JOB_ID_DIGITS, mark + strlen(MARK));
+        return job_id_is_valid(ret) && mark[strlen(MARK) + JOB_ID_DIGITS] == '.';
+}
+
+static bool is_in_use(const Search *s, const char *path) {
+        STRV_FOREACH (used, s->in_use)
+                if (path_is_below(*used, path))
+                        return true;
+        return data_directory_runs(path);
+}
+
+static int add_size(int fd, const char *path, const struct stat *st, void *userdata) {
+        *(uint64_t *) userdata += (uint64_t) st->st_blocks * 512;
+        return 0;
+}
+
+static int search_directory(const Search *s, const char *directory) {
+        _cleanup_close_ int fd = untrusted_path_open(directory);
+        _cleanup_strv_ char **names = NULL;
+        HostFacts *facts = s->facts;
+
+        if (fd < 0 || list_directory(fd, ENTRIES_MAX, &names) < 0)
+                return 0;
+
+        STRV_FOREACH (name, names) {
+                _cleanup_free_ char *path = format("%s/%s", directory, *name);
+                char job[JOB_ID_DIGITS + 1];
+                struct stat st;
+
+                if (!path)
+                        return -ENOMEM;
+                if (facts->n_set_aside == FOLDERS_MAX)
+                        break;
+                if (!find_job(*name, job) || streq(job, s->open_job) ||
+                    fstatat(fd, *name, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISDIR(st.st_mode) || is_in_use(s, path))
+                        continue;
+
+                text_make_printable(path);
+                AsideFacts folder = {
+                        .path = pool_strdup(&facts->pool, path),
+                        .job = pool_strdup(&facts->pool, job),
+                        .usec = (uint64_t) st.st_ctime * USEC_PER_SEC,
+                };
+                if (!folder.path || !folder.job)
+                        return -ENOMEM;
+
+                (void) (data_owner_each(path, add_size, &folder.bytes, NULL) < 0);
+                facts->set_aside[facts->n_set_aside++] = folder;
+        }
+
+        return 0;
+}
+
+/* Somebody may have gone back to old data by naming its folder in config.yaml, or by a link. */
+static int list_used(char ***ret) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_free_ char *member = NULL;
+
+        if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
+                return 0;
+
+        member = format("%s/member", config->data_dir ?: "");
+        const char *const paths[] = { config->data_dir, member, config->wal_dir };
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
+                _cleanup_free_ char *real = paths[i] ? realpath(paths[i], NULL) : NULL;
+
+                if (real && strv_append(ret, real) < 0)
+                        return -ENOMEM;
+        }
+
+        return 0;
+}
+
+static int by_age(const void *a, const void *b) {
+        const AsideFacts *x = a, *y = b;
+
+        return (x->usec > y->usec) - (x->usec < y->usec);
+}
+
+int set_aside_find(HostFacts *facts) {
+        _cleanup_(host_lock_done) HostLock lock = {};
+        _cleanup_strv_ char **in_use = NULL;
+        DataPlace vendors = {}, own = {};
+        int r;
+
+        facts->set_aside = pool_calloc(&facts->pool, FOLDERS_MAX, sizeof(AsideFacts));
+        if (!facts->set_aside)
+                return -ENOMEM;
+
+        r = host_lock_read(&lock, NULL);
+        if (r < 0)
+                return r;
+
+        r = list_used(&in_use);
+        if (r < 0)
+                return r;
+
+        (void) (data_place_find(DH_ETCD_DATA_PARENT, &vendors, NULL) < 0);
+        (void) (data_place_find_own(&own, NULL) < 0);
+        const char *const directories[] = { vendors.path, own.parent, own.path };
+        for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
+                if (!*directories[i] || (i > 0 && streq(directories[i], vendors.path)))
+                        continue;
+
+                r = search_directory(&(Search){ facts, in_use, lock.job }, directories[i]);
+                if (r < 0)
+                        return r;
+        }
+
+        qsort(facts->set_aside, facts->n_set_aside, sizeof(AsideFacts), by_age);
+        return 0;
+}
+
+int set_aside_remove(const AsideFacts *folder, char **reterr) {
+        _cleanup_free_ char *parent = strndup(folder->path, (size_t) (strrchr(folder->path, '/') - folder->path));
+        _cleanup_close_ int fd = -EBADF;
+        char at[PATH_MAX];
+        int r;
+
+        if (!parent)
+                return -ENOMEM;
+
+        fd = untrusted_path_open(parent);
+        if (fd < 0)
+                return fail(reterr, fd, "%s cannot be opened: %s", parent, strerror(-fd));
+
+        r = remove_tree(file_at(fd, folder->path, at));
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", folder->path, strerror(-r));
+        return 0;
+}

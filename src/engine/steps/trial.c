@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "trial.h"
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "engine/backup/proof.h"
+#include "engine/command-line.h"
+#include "engine/hosts.h"
+#include "engine/notes.h"
+#include "etcd/etcd-log.h"
+#include "inspect/checks/check.h"
+#include "inspect/start-failure.h"
+#include "protocol/proof.h"
+#include "verify.h"
+
+#define SLOW_BYTES_PER_SEC ((uint64_t) 2 << 20) /* the data is copied, and read twice */
+#define BYTES_MAX ((uint64_t) 16 << 30)
+#define ROOT_FOLDER "root"
+
+typedef struct Trials {
+        const Trial *kind;
+        ClientLogin root;
+        char **without_login;
+        TrialAnswer *answers; /* in the order of the roster */
+        size_t n;
+} Trials;
+
+static void trials_done(Trials *t) {
+        for (size_t i = 0; t->answers && i < t->n; i++)
+                trial_answer_done(t->answers + i);
+        free(t->answers);
+        strv_free(t->without_login);
+}
+
+static int try_member(Work *w, Host *h, void *userdata, char **reterr) {
+        const Trials *t = userdata;
+        bool thorough = !t->kind->start_only && !w->request->force;
+        uint64_t bytes = t->kind->staged_bytes;
+        int r;
+
+        r = describe_host(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        const TryMemberRequest request = {
+                .staged_by = t->kind->staged_by,
+                .own_data = t->kind->has_own_data && t->kind->has_own_data(w, h),
+                .addresses = h->facts.addresses,
+                .user = t->root.user,
+                .password = t->root.password,
+                .writes = t->kind->writes,
+                .shrinks = t->kind->shrinks,
+                .clients = thorough && w->roster.baseline,
+                .peers = thorough && work_members(w) > 1,
+                .without_login = t->without_login,
+        };
+        if (request.own_data)
+                bytes = (uint64_t) h->facts.data_directory.used_bytes;
+        if (bytes > BYTES_MAX)
+                bytes = BYTES_MAX;
+
+        return host_try_member(h->client, w->job, w->step->name, &request,
+                               TRIAL_TIMEOUT + bytes / SLOW_BYTES_PER_SEC * USEC_PER_SEC,
+                               t->answers + (h - w->roster.hosts), reterr);
+}
+
+/* ---- etcd itself ---- */
+
+static TrialFault fault_of(const TrialAnswer *answer) {
+        if (!answer->started)
+                return etcd_failure_is_damage(answer->why) ? TRIAL_DAMAGED : TRIAL_DOES_NOT_START;
+        if (answer->error == -EDQUOT || strstr(answer->why ?: "", "database space exceeded"))
+                return TRIAL_FULL;
+        return TRIAL_OTHER;
+}
+
+/* Returns a sentence that is right for every kind, or NULL. */
+static char *general_advice(const Host *h, const TrialAnswer *answer) {
+        _cleanup_free_ char *command = NULL;
+
+        if (answer->started && answer->error == -EACCES)
+                return strdup("Write root's password into " DH_ROOT_CLIENT_DIR
+                              "/password. If the package has the right one: cd " DH_SYSCONFIG_DIR
+                              " && " DH_CONFIG_PACKAGER " etcd unpackage-client");
+
+        command = start_failure_command(answer->why, &h->facts);
+        return command ? format("Run on %s: %s", h->address, command) : NULL;
+}
+
+static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, char **reterr) {
+        _cleanup_free_ char *general = general_advice(h, answer), *own = NULL, *text = NULL;
+        _cleanup_strv_ char **sentences = NULL;
+
+        if (kind->advice && answer->error != -EACCES)
+                own = kind->advice(w, h, fault_of(answer));
+
+        text = format("%s: in a trial, its etcd %s: %s%s%s", h->address,
+                      answer->started ? "does not serve the root client" : "does not start",
+                      answer->why ?: "no reason is known", answer->rejection ? "; it logs: " : "",
+                      answer->rejection ?: "");
+        if (!text || strv_append(&sentences, text) < 0 || (general && strv_append(&sentences, general) < 0) ||
+            (own && strv_append(&sentences, own) < 0) ||
+            (!general && !own && strv_append(&sentences, "See: dhetcd doctor") < 0))
+                return -ENOMEM;
+
+        free(text);
+        text = strv_join(sentences, ". ");
+        if (!text)
+                return -ENOMEM;
+
+        text_make_printable(text);
+        return fail(reterr, -EUCLEAN, "%s", text);
+}
+
+/* ---- its clients and peers ---- */
+
+/* The verification's own checks judge the survey, against the same baseline. */
+static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey, char **ret) {
+        ViewHost host = { .this_host = h->this_host, .role = h->role, .facts = h->facts, .survey = *survey };
+        _cleanup_(findings_done) Findings findings = {};
+        Moment moment = w->plan->verification->moment;
+        int r;
+
+        (void) snprintf(host.address, sizeof(host.address), "%s", h->address);
+        r = checks_run(&(View){ .hosts = &host, .n_hosts = 1 }, moment, w->roster.baseline, &findings);
+        if (r < 0)
+                return r;
+
+        for (Finding *f = findings.first; f && !*ret; f = f->next)
+                if (streq(f->check->id, "client-broken") && finding_refuses(f, moment))
+                        *ret = TAKE_PTR(f->evidence);
+        return 0;
+}
+
+static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, char **reterr) {
+        _cleanup_(survey_answer_done) SurveyAnswer survey = {};
+        _cleanup_free_ char *fault = NULL, *rejection = NULL;
+        int r;
+
+        r = survey_answer_read(answer->survey, &survey, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", h->address);
+        survey_answer_limit(&survey);
+
+        if (survey.n_peers > 0 && survey.peers[0].error)
+                fault = format("the peer port refuses the member's own certificate (%s)", survey.peers[0].error);
+        else if (strv_length(survey.failures) > 0)
+                fault = strdup(survey.failures[0]);
+        else {
+                r = find_broken_client(w, h, &survey, &fault);
+                if (r < 0 || !fault)
+                        return r;
+        }
+
+        rejection = answer->rejection ? format("; etcd logs: %s", answer->rejection) : strdup("");
+        if (!fault || !rejection)
+                return -ENOMEM;
+
+        text_make_printable(fault);
+        text_make_printable(rejection);
+        return fail_with_option(w->request, "force", reterr, -EUCLEAN,
+                                "%s: in a trial of its etcd, %s%s. See: dhetcd doctor. If this failure does not matter",
+                                h->address, fault, rejection);
+}
+
+static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, char **reterr) {
+        if (!answer->started || answer->error != 0)
+                return refuse_member(w, kind, h, answer, reterr);
+        if (kind->start_only)
+                return 0;
+
+        if (answer->untried)
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
+                           "%s: its etcd starts in a trial, but was not read: %s", h->address, SHORT(answer->untried));
+        else if (answer->revision < kind->revision)
+                return fail(reterr, -EUCLEAN,
+                            "%s: in a trial, the restored data has revision %" PRId64 ", and needs at least %" PRId64,
+                            h->address, answer->revision, kind->revision);
+
+        if (answer->alarms && kind->writes)
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
+                           "%s: its data has an alarm (%s), which the job clears", h->address, SHORT(answer->alarms));
+
+        return judge_survey(w, h, answer, reterr);
+}
+
+/* ---- all members ---- */
+
+static int find_logins(Trials *t, const json_t *present, char **reterr) {
+        const char *folder;
+        json_t *login;
+
+        if (t->kind->start_only)
+                return 0;
+
+        json_object_foreach ((json_t *) t->kind->passwords, folder, login)
+                if (strv_append(&t->without_login, folder) < 0)
+                        return -ENOMEM;
+
+        t->root = client_login_of(strv_contains(t->without_login, ROOT_FOLDER) ? t->kind->passwords : present,
+                                  ROOT_FOLDER);
+        if (!t->root.user)
+                return fail(reterr, -ENOENT, DH_ROOT_CLIENT_DIR " has no user or no password; see: dhetcd doctor");
+        return 0;
+}
+
+int trial_pass(Work *w, const Trial *trial, char **reterr) {
+        _cleanup_(trials_done) Trials t = { .kind = trial, .n = w->roster.n_hosts };
+        _cleanup_json_ json_t *present = client_logins_read();
+        int r, result = 0;
+
+        t.answers = calloc(t.n, sizeof(TrialAnswer));
+        if (!t.answers)
+                return -ENOMEM;
+
+        r = find_logins(&t, present, reterr);
+        if (r < 0)
+                return r;
+
+        r = on_hosts_with(w, trial->wanted ?: is_member, try_member, &t, reterr);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < t.n; i++) {
+                _cleanup_free_ char *why = NULL;
+
+                if (!t.answers[i].pool)
+                        continue;
+
+                r = judge_member(w, trial, w->roster.hosts + i, t.answers + i, &why);
+                result = fail_also(reterr, result, r, why);
+        }
+
+        if (result < 0)
+                (void) (NOTE(w, engine_notes, trial_failed, true, NULL) < 0);
+        return result;
+}
+
+bool trial_has_failed(const Work *w) {
+        return NOTES(w, engine_notes).trial_failed;
+}

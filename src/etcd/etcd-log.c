@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "etcd-log.h"
+
+#include "basic/string-util.h"
+
+#define TEXT_SIZE_MAX 300U
+#define TIME_SIZE strlen("2000-01-01 00:00:00.000000")
+
+static bool starts_with(const char *line, const char *prefix) {
+        return strncmp(line, prefix, strlen(prefix)) == 0;
+}
+
+/* A line that was cut short does not parse, so the value is taken from the text. */
+static char *string_after(const char *line, const char *key) {
+        const char *from = strstr(line, key);
+        char *value, *to;
+
+        if (!from)
+                return NULL;
+
+        value = to = strdup(from);
+        if (!value)
+                return NULL;
+
+        for (from += strlen(key); *from && *from != '"'; from++) {
+                if (from[0] == '\\' && (from[1] == '"' || from[1] == '\\'))
+                        from++;
+                *to++ = *from;
+        }
+        *to = '\0';
+        return value;
+}
+
+static char *words_of(const char *line) {
+        _cleanup_free_ char *message = string_after(line, "\"msg\":\""), *error = string_after(line, "\"error\":\""),
+                            *both = NULL;
+        const char *bar = strstr(line, " | ");
+
+        if (!message)
+                return text_limit(bar ? bar + 3 : line, TEXT_SIZE_MAX, /* printable= */ true);
+
+        /* etcd calls every failure of its start a failed discovery. */
+        if (error && !streq(message, "discovery failed"))
+                both = format("%s: %s", message, error);
+        return text_limit(both ?: error ?: message, TEXT_SIZE_MAX, /* printable= */ true);
+}
+
+static bool is_complaint(const char *line) {
+        static const char *const prefixes[] = {
+                "{\"level\":\"fatal\"", "{\"level\":\"panic\"", "panic: ", "fatal error: ", "unexpected fault address",
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(prefixes); i++)
+                if (starts_with(line, prefixes[i]))
+                        return true;
+
+        if (strstr(line, "\"msg\":\"failed to verify flags\""))
+                return true;
+        if (strlen(line) < TIME_SIZE)
+                return false;
+        return starts_with(line + TIME_SIZE, " C | ") ||
+               starts_with(line + TIME_SIZE, " E | etcdmain: error verifying");
+}
+
+char *etcd_log_failure(char *const *lines) {
+        const char *found = NULL;
+        bool new_run = true;
+
+        STRV_FOREACH (line, lines) {
+                if (strstr(*line, "ready to serve client requests") || strstr(*line, "is starting a new election"))
+                        found = NULL;
+                else if (strstr(*line, ".service: Main process exited"))
+                        new_run = true;
+                else if ((new_run || !found) && is_complaint(*line)) {
+                        found = *line;
+                        new_run = false;
+                }
+        }
+
+        return found ? words_of(found) : NULL;
+}
+
+char *etcd_log_rejection(char *const *lines) {
+        const char *found = NULL;
+
+        STRV_FOREACH (line, lines)
+                if (strstr(*line, "rejected connection") && !strstr(*line, "\"EOF\""))
+                        found = *line;
+
+        return found ? words_of(found) : NULL;
+}
+
+bool etcd_failure_is_damage(const char *failure) {
+        static const char *const signs[] = {
+                "invalid database",
+                "checksum error",
+                "version mismatch",
+                "file size too small",
+                "freepages",
+                "freelist",
+                "assertion failed",
+                "invalid page type",
+                "already freed",
+                "unexpected fault address",
+                "failed to unmarshal",
+                "crc mismatch",
+                "failed to recover v3 backend",
+                "recovering backend from snapshot",
+                "snapshot file doesn't exist",
+                "wal: file not found",
+                "wal: snapshot",
+                "wal: max entry size",
+                "unexpected EOF",
+                "proto: ",
+                "raft log corrupted",
+                "index out of range",
+                "slice bounds out of range",
+                "db) of the backend is missing",
+        };
+
+        for (size_t i = 0; failure && i < ELEMENTSOF(signs); i++)
+                if (strstr(failure, signs[i]))
+                        return true;
+        return false;
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Finds in etcd's log why it does not run. The lines are JSON or, from etcd 3.4, text; they may be cut short, and
+ * systemd's own lines may stand between them. The caller frees the results, which are short and printable. */
+
+#include <stdbool.h>
+
+/* Returns the first complaint of the newest run that has failed; NULL if etcd has become ready since, or has none. */
+char *etcd_log_failure(char *const *lines);
+
+/* Returns why etcd has last rejected a TLS connection, or NULL. */
+char *etcd_log_rejection(char *const *lines);
+
+/* Returns whether such a failure means that the database or the WAL is damaged. */
+bool etcd_failure_is_damage(const char *failure);

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "etcd-mend.h"
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/string-util.h"
+#include "etcd-internal.h"
+#include "grpc-transport.h"
+
+static int call_method(EtcdClient *c, const char *endpoint, const char *method, const ProtobufCMessage *request,
+                       uint64_t timeout, char **reterr) {
+        _cleanup_message_ Pb__Nothing *answer = NULL;
+        Pb__Nothing nothing = PB__NOTHING__INIT;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = method,
+                .message = request ?: &nothing.base,
+                .deadline = deadline_after(timeout),
+        };
+
+        return etcd_unary(c, q, &pb__nothing__descriptor, &answer, reterr);
+}
+
+bool etcd_auth_is_off(const EtcdClient *c) {
+        return c->auth_off;
+}
+
+int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+        return call_method(c, endpoint, "etcdserverpb.Auth/AuthEnable", NULL, timeout, reterr);
+}
+
+static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        int r;
+
+        r = etcd_status(c, endpoint, timeout, &status, reterr);
+        if (r < 0)
+                return r;
+
+        r = etcd_compact(c, endpoint, status.revision, timeout, reterr);
+        if (r < 0)
+                return r;
+
+        return call_method(c, endpoint, ETCD_MAINTENANCE "Defragment", NULL, timeout, reterr);
+}
+
+/* A member may serve its metrics elsewhere. Then only a write shows that it is full. */
+static int check_quota(EtcdClient *c, const char *endpoint, bool was_full, uint64_t timeout, char **reterr) {
+        EtcdMetrics metrics;
+
+        if (etcd_metrics(c, endpoint, timeout, &metrics, NULL) < 0 || metrics.quota == 0)
+                return 0;
+        if (fits_quota(metrics.size, metrics.quota) || (!was_full && metrics.size < metrics.quota))
+                return 0;
+
+        return fail(reterr, -EDQUOT, "the database has %" PRIu64 " MiB, and quota-backend-bytes is %" PRIu64 " MiB",
+                    metrics.size >> 20, metrics.quota >> 20);
+}
+
+int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, char **reterr) {
+        Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
+        _cleanup_message_ Pb__AlarmResponse *active = NULL;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = ETCD_MAINTENANCE "Alarm",
+                .message = &request.base,
+                .deadline = deadline_after(timeout),
+        };
+        bool was_full = false;
+        int r;
+
+        r = etcd_unary(c, q, &pb__alarm_response__descriptor, &active, reterr);
+        if (r < 0)
+                return r;
+
+        for (size_t i = 0; i < active->n_alarms; i++) {
+                request.action = PB__ALARM_ACTION__ALARM_DEACTIVATE;
+                request.member_id = active->alarms[i]->member_id;
+                request.alarm = active->alarms[i]->alarm;
+                was_full = was_full || request.alarm == PB__ALARM_TYPE__ALARM_NOSPACE;
+
+                r = call_method(c, endpoint, q.method, &request.base, timeout, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        /* The alarm CORRUPT would have forbidden the compaction. While the database shrinks, a client may raise NOSPACE again. */
+        if (shrink) {
+                r = shrink_database(c, endpoint, timeout, reterr);
+                if (r < 0)
+                        return r;
+
+                r = etcd_make_writable(c, endpoint, /* shrink= */ false, timeout, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = check_quota(c, endpoint, was_full, timeout, reterr);
+        if (r < 0)
+                return r;
+
+        return active->n_alarms > 0;
+}

@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* TryMember: runs this member's etcd with its config.yaml, its certificates and its account, where nobody can reach it.
+ * The unit can write nothing but a copy of the data. */
+
+#include <sys/stat.h>
+
+#include "basic/config.h"
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/json-util.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+#include "deephaven/authorities.h"
+#include "deephaven/tls/member-tls.h"
+#include "deephaven/tls/trust.h"
+#include "disk/backup/backup-file.h"
+#include "disk/backup/data-swap.h"
+#include "disk/data-fill.h"
+#include "disk/data-path.h"
+#include "host/command.h"
+#include "host/method.h"
+#include "protocol/method-files.h"
+#include "protocol/trial.h"
+#include "systemd/unit-state.h"
+
+#define SCRATCH_FOLDER PACKAGE_FOLDER "/trial" /* Unlock removes what a crash has left of it */
+
+static bool has_data(const Call *c) {
+        return c->request.try_member.staged_by || c->request.try_member.own_data;
+}
+
+/* ---- the data ---- */
+
+static int open_source(const Call *c, const DataPlace *place, char **reterr) {
+        const char *step = c->request.try_member.staged_by;
+        _cleanup_free_ char *tag = NULL, *delivered = NULL;
+
+        if (!step)
+                return untrusted_path_open(place->path);
+        if (strchr(step, '/'))
+                return -EINVAL;
+
+        tag = format("%s.%s", c->job, step);
+        delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir);
+        if (!tag || !delivered)
+                return -ENOMEM;
+
+        (void) unlink(delivered); /* the copy takes its room */
+        return data_swap_open_staged(place->path, tag, reterr);
+}
+
+/* The copy gets the owner and the mode of the real data directory. */
+static int copy_data(const Call *c, const char *scratch, char **reterr) {
+        _cleanup_close_ int source = -EBADF;
+        DataPlace place;
+        struct stat st;
+        int r;
+
+        r = data_place_find_own(&place, reterr);
+        if (r < 0)
+                return r;
+
+        source = open_source(c, &place, reterr);
+        if (source < 0)
+                return fail_prefix(reterr, source, "the data for %s cannot be opened", place.path);
+
+        r = remove_tree(scratch);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", scratch, strerror(-r));
+
+        r = mkdir_durable(scratch, 0700);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be created: %s", scratch, strerror(-r));
+
+        r = data_copy_member(source, scratch, reterr);
+        if (r < 0)
+                return r;
+
+        if (stat(place.path, &st) < 0 || chown(scratch, st.st_uid, st.st_gid) < 0 ||
+            chmod(scratch, st.st_mode & 0777) < 0)
+                return fail(reterr, -errno, "the owner of %s cannot be set: %s", scratch, strerror(errno));
+        return 0;
+}
+
+/* ---- the settings ---- */
+
+static int set_config(const Call *c, const char *text, size_t size, const ConfigYaml *config, TrialInput *input,
+                      char **reterr) {
+        _cleanup_free_ char *urls = strdup(config->initial_advertise_peer_urls ?: ""), *cluster = NULL;
+        _cleanup_json_ json_t *outputs = json_pack("[s]", "stderr");
+        _cleanup_strv_ char **entries = NULL;
+        char *edited, *saved = NULL;
+        int r;
+
+        if (!urls || !outputs)
+                return -ENOMEM;
+
+        for (char *url = strtok_r(urls, ", ", &saved); url; url = strtok_r(NULL, ", ", &saved)) {
+                _cleanup_free_ char *entry = format("%s=%s", config->name ?: "default", url);
+
+                if (!entry || strv_append(&entries, entry) < 0)
+                        return -ENOMEM;
+        }
+
+        cluster = strv_join(entries, ",");
+        if (!cluster)
+                return -ENOMEM;
+
+        const ConfigEdit edits[] = {
+                { .key = "data-dir", .value = TRIAL_DATA_DIR },
+                { .key = "wal-dir" },
+                { .key = "initial-cluster", .value = cluster },
+                { .key = "initial-cluster-state", .value = "new" },
+                { .key = "force-new-cluster", .value = has_data(c) ? "true" : NULL, .plain = true },
+                { .key = "log-outputs", .json = outputs },
+                { .key = "enable-log-rotation" },
+        };
+        r = config_yaml_edit(text, size, edits, ELEMENTSOF(edits), &edited, &size, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
+
+        input->config = pool_take(&input->pool, edited);
+        return input->config ? 0 : -ENOMEM;
+}
+
+/* A reinstalled host has no unit yet. */
+static void set_account(const Call *c, const UnitState *unit, TrialInput *input) {
+        const char *name = unit->program ? strrchr(unit->program, '/') : NULL;
+
+        if (!streq(unit->load_state, "loaded") || !unit->user) {
+                input->user = "etcd";
+                input->group = pool_format(&input->pool, "%u", (unsigned) c->admin.gid);
+                return;
+        }
+
+        input->user = *unit->user ? unit->user : "root";
+        input->group = unit->group && *unit->group ? unit->group : NULL;
+        input->groups = unit->groups;
+        input->environment = unit->environment;
+        if (streq(name, "/etcd")) /* a wrapper would bring the real config.yaml */
+                input->program = unit->program;
+}
+
+/* ---- the ports ---- */
+
+/* Finds the first of a list of https URLs. With a chain, only a URL counts for which that is valid. */
+static bool find_url(const char *urls, const Certificates *chain, char ret_host[static HOST_MAX], uint16_t *ret_port) {
+        _cleanup_free_ char *copy = strdup(urls ?: "");
+        char *saved = NULL;
+
+        if (!copy)
+                return false;
+
+        for (char *url = strtok_r(copy, ", ", &saved); url; url = strtok_r(NULL, ", ", &saved))
+                if (host_from_url(url, ret_host, ret_port) >= 0 &&
+                    (!chain || chain_has_authority(chain, url + strlen("https://"))))
+                        return true;
+        return false;
+}
+
+static int set_credentials(TrialInput *input, char **reterr) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_free_ char *cert = NULL, *key = NULL;
+        int r;
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        if (path_exists(DH_ROOT_CLIENT_DIR) > 0) {
+                r = client_credentials_find(DH_ROOT_CLIENT_DIR, &cert, &key, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        input->cert_file = pool_text(&input->pool, config->etcd_cert_file ?: cert);
+        input->key_file = pool_text(&input->pool, config->etcd_key_file ?: key);
+        return 0;
+}
+
+/* The private network has no name server. So the root client connects where etcd listens, and expects a name by which
+ * the job will call the member. */
+static int set_client_port(const ConfigYaml *config, const PortTls *tls, TrialInput *input, const char **ret_untried,
+                           char **reterr) {
+        char host[HOST_MAX];
+        uint16_t port;
+        int r;
+
+        r = set_credentials(input, reterr);
+        if (r < 0)
+                return r;
+
+        if (tls->verifies && !input->cert_file) {
+                *ret_untried = "etcd asks for a client certificate, and the host has no root client";
+                return 0;
+        }
+        if (tls->chain.n == 0 || !find_url(config->listen_client_urls, NULL, host, &port)) {
+                *ret_untried = "config.yaml has no client port with a certificate";
+                return 0;
+        }
+
+        input->trust = pool_take(&input->pool, certificates_format(tls->anchor.n > 0 ? &tls->anchor : &tls->chain));
+        input->client_url = pool_take(
+                &input->pool, address_url(streq(host, "0.0.0.0") || streq(host, "::") ? "127.0.0.1" : host, port));
+        if (find_url(config->advertise_client_urls, &tls->chain, host, &port) ||
+            find_url(config->initial_advertise_peer_urls, NULL, host, &port))
+                input->server_name = pool_text(&input->pool, host);
+        return input->trust && input->client_url ? 0 : -ENOMEM;
+}
+
+static int set_ports(const ConfigYaml *config, TrialInput *input, const char **ret_untried, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls tls = {};
+        char host[HOST_MAX];
+        uint16_t port;
+        int r;
+
+        if (!input->request.user)
+                return 0;
+
+        r = member_tls_parse(member_tls_describe(config, /* ca_file= */ NULL, &input->pool), &tls, reterr);
+        if (r < 0)
+                return r;
+
+        /* A member need not trust its own certificate. */
+        if (input->request.peers && certificates_find_anchor(&tls.peer.trust, &tls.peer.chain) &&
+            find_url(config->initial_advertise_peer_urls, NULL, host, &port) &&
+            strv_contains(input->request.addresses, host))
+                input->peer_url = pool_take(&input->pool, address_url(host, port));
+
+        return set_client_port(config, &tls.client, input, ret_untried, reterr);
+}
+
+/* ---- the unit ---- */
+
+static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch, TrialAnswer *ret, char **reterr) {
+        static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", "trial", NULL };
+        _cleanup_free_ char *own = format(METHOD_UNIT, c->job, c->step, c->method),
+                            *output = malloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
+        _cleanup_json_ json_t *json = trial_input_write(input), *answer = NULL;
+        char *const binds[] = { scratch, (char *) TRIAL_DATA_DIR, NULL };
+        int r;
+
+        text = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        if (!own || !output || !text)
+                return -ENOMEM;
+
+        if (has_data(c)) {
+                r = copy_data(c, scratch, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        const Command command = {
+                .name = "trial",
+                .description = "Trying etcd in a private network",
+                .argv = argv,
+                .timeout = call_timeout(c),
+                .input = text,
+                .emptied = TRIAL_DIR,
+                .binds = has_data(c) ? binds : NULL,
+                .binds_to = own,
+        };
+        r = command_run(c->bus, &command, output, SURVEY_ANSWER_SIZE_MAX, reterr);
+        if (r < 0)
+                return r;
+
+        answer = json_loads(output, 0, NULL);
+        return trial_answer_read(answer, ret, reterr);
+}
+
+int try_member_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(trial_input_done)
+                TrialInput input = { .request = c->request.try_member, .timeout = call_timeout(c) / 2 };
+        _cleanup_free_ char *scratch = format("%s/" SCRATCH_FOLDER, c->dir), *text = NULL;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_(trial_answer_done) TrialAnswer answer = {};
+        _cleanup_(unit_state_done) UnitState unit = {};
+        const char *untried = NULL;
+        size_t size;
+        int r;
+
+        if (!scratch)
+                return -ENOMEM;
+
+        r = untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, reterr);
+        if (r < 0)
+                return r;
+
+        r = config_yaml_parse(text, size, &config, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+
+        set_account(c, &unit, &input);
+        r = set_config(c, text, size, config, &input, reterr);
+        if (r < 0)
+                return r;
+
+        r = set_ports(config, &input, &untried, reterr);
+        if (r < 0)
+                return r;
+
+        r = run_trial_unit(c, &input, scratch, &answer, reterr);
+        (void) (remove_tree(scratch) < 0);
+        if (r < 0)
+                return fail_prefix(reterr, r, "etcd could not be tried");
+
+        answer.untried = untried;
+        *ret = trial_answer_write(&answer);
+        return *ret ? 0 : -ENOMEM;
+}

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Deletes the data that earlier jobs have set aside. A restore may need that room, so this needs no quorum. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/string-util.h"
+#include "engine/gather.h"
+#include "engine/hosts.h"
+#include "engine/notes.h"
+#include "engine/steps/skeleton.h"
+#include "engine/steps/steps.h"
+#include "inspect/checks/subjects.h"
+#include "kinds/plans.h"
+
+#define NOTHING_ASIDE "no host that answers has data that was set aside"
+
+typedef struct PruneOptions {
+        const char *job;
+} PruneOptions;
+DECLARE_RECORD_PART(PruneOptions, prune_options);
+
+typedef struct PruneNotes {
+        char *const *paths; /* of all hosts; each has the ID of its job in it */
+} PruneNotes;
+DECLARE_RECORD_PART(PruneNotes, prune_notes);
+
+/* clang-format off */
+DEFINE_RECORD(PruneOptions, prune_options,
+        FIELD(job, .key = "of-job"));
+
+DEFINE_RECORD(PruneNotes, prune_notes,
+        FIELD(paths));
+/* clang-format on */
+
+static int find_hosts(Work *w, Examined *x, char **reterr) {
+        const char *job = OPTIONS(w, prune_options).job;
+
+        if (job && !job_id_is_valid(job))
+                return fail(reterr, -EINVAL, "--of-job: '%s' is not a whole job ID; see: dhetcd plan prune-data",
+                            SHORT(job));
+
+        return view_gather_installation(w, &x->view, reterr);
+}
+
+/* Returns the number of the host's folders that are deleted. */
+static int list_folders(Work *w, const Host *h, char ***paths, uint64_t *bytes) {
+        const char *job = OPTIONS(w, prune_options).job;
+        int n = 0;
+
+        FOREACH_ITEM (folder, &h->facts, set_aside) {
+                _cleanup_free_ char *text = aside_to_text(folder);
+
+                if (job && !streq(job, folder->job))
+                        continue;
+                if (!text || strv_append(paths, folder->path) < 0)
+                        return -ENOMEM;
+
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h, "To be deleted on %s: %s", h->address, text);
+                *bytes += folder->bytes;
+                n++;
+        }
+
+        return n;
+}
+
+static int choose_folders(Work *w, Examined *x, char **reterr) {
+        _cleanup_strv_ char **paths = NULL;
+        uint64_t bytes = 0;
+        int r;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                if (!host_facts_known(&h->facts))
+                        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, h, "%s does not answer, and keeps its data",
+                                   h->address);
+
+                r = list_folders(w, h, &paths, &bytes);
+                if (r < 0)
+                        return r;
+
+                host_set_lost(h, r == 0 && !h->this_host);
+        }
+
+        if (!paths) {
+                w->needless = NOTHING_ASIDE;
+                return note_summary(w, reterr, NOTHING_ASIDE);
+        }
+
+        if (x->view.cluster.source != LIST_OF_QUORUM)
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                           "The cluster does not serve, so one of these folders may hold the last usable data");
+
+        r = NOTE(w, prune_notes, paths, paths, reterr);
+        if (r < 0)
+                return r;
+
+        return note_summary(w, reterr, "deleted %" PRIu64 " MiB of old data in %zu folder%s", bytes >> 20,
+                            strv_length(paths), paths[1] ? "s" : "");
+}
+
+static int name_cluster(Work *w, Examined *x, char **reterr) {
+        return roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
+}
+
+/* No finding keeps this job from running, and no change of the members does. */
+static int ignore_cluster(Work *w, Examined *x, char **reterr) {
+        view_cluster_done(&x->view.cluster);
+        return 0;
+}
+
+static int prune_host(Work *w, Host *h, char **reterr) {
+        const PruneDataRequest request = { .paths = NOTES(w, prune_notes).paths };
+
+        return host_prune_data(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, reterr);
+}
+
+static int prune_apply(void *world, char **reterr) {
+        return on_hosts(world, NULL, prune_host, reterr);
+}
+
+/* clang-format off */
+static const Step *const steps[] = {
+        STEP_EXAMINE(.name = "prune-probe", .title = "Listing the data that jobs have set aside"),
+        STEP_LOCK(.name = "lock"),
+        &(const Step){ .name = "prune-decide", .title = "Recording that it is deleted", .point_of_no_return = true,
+                       .happened = happened_only_if_logged },
+        &(const Step){ .name = "prune", .title = "Deleting it", .asks = CHANGES_ALL, .apply = prune_apply },
+        &step_unlock,
+};
+/* clang-format on */
+
+static const Examination examination = {
+        .moment = MOMENT_DOCTOR,
+        .flags = EXAMINE_MENDS,
+        .list_members = find_hosts,
+        .choose_hosts = choose_folders,
+        .check_hosts = name_cluster,
+        .judge = ignore_cluster,
+};
+
+const Plan plan_prune_data = { PLAN_STEPS(steps), .examination = &examination, .decides_without_etcd = true };

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The member's etcd runs alone on a copy of its data, or of the backup's, before the real one is stopped. Without a
+ * quorum the data does not change, so it can be copied while etcd runs. */
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "engine/command-line.h"
+#include "inspect/certificate-dates.h"
+#include "inspect/checks/check.h"
+#include "rescue.h"
+
+static bool is_survivor(const Work *w, const Host *h) {
+        return h->this_host;
+}
+
+static char *advise_on_damage(const HostFacts *facts) {
+        return format("This member's data is damaged. Rescue another member, or restore a backup: dhetcd restore %s",
+                      shell_word(facts->backup.job, "FILE"));
+}
+
+static char *advise_on_quota(const Work *w) {
+        _cleanup_free_ char *command = request_command(w->request, "compact");
+
+        if (OPTIONS(w, rescue_options).compact || !command)
+                return strdup("Raise quota-backend-bytes in " DH_ETCD_CONFIG);
+        return format("To discard the history of all keys too: %s", command);
+}
+
+static char *advise(const Work *w, const Host *h, TrialFault fault) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+
+        if (host_examine(h->client, CALL_TIMEOUT, &facts, NULL) < 0)
+                return NULL;
+
+        if (member_has_expired(&facts, 0) || root_client_has_expired(&facts, 0))
+                return strdup("A certificate has expired. Get new ones first: dhetcd renew --partial");
+        if (restore_backup(w))
+                return restore_trial(w, NULL).advice(w, h, fault);
+        if (fault == TRIAL_DAMAGED)
+                return advise_on_damage(&facts);
+        if (fault == TRIAL_FULL)
+                return advise_on_quota(w);
+        return NULL;
+}
+
+/* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
+static int stage_backup(Work *w, char **reterr) {
+        Host *own = work_this_host(w);
+        _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
+
+        if (!cluster)
+                return -ENOMEM;
+
+        work_progress(w, "restoring %s", restore_backup(w)->path);
+        return restore_stage_host(w, own, step_rescue_data.name, cluster, /* keep_used= */ true, reterr);
+}
+
+static int rescue_try_apply(void *world, char **reterr) {
+        Trial trial = { .has_own_data = is_survivor, .writes = true };
+        Work *w = world;
+        int r;
+
+        if (restore_backup(w)) {
+                r = stage_backup(w, reterr);
+                if (r < 0)
+                        return r;
+
+                trial = restore_trial(w, step_rescue_data.name);
+        }
+
+        trial.wanted = is_survivor;
+        trial.shrinks = OPTIONS(w, rescue_options).compact;
+        trial.advice = advise;
+        return trial_pass(w, &trial, reterr);
+}
+
+const Step step_rescue_try = {
+        .name = "rescue-try",
+        .title = "Trying this member's etcd alone, on a copy and in a private network",
+        .asks = CHANGES_THIS_HOST,
+        .apply = rescue_try_apply,
+};

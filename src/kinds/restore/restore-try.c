@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Each member's etcd runs on a copy of the staged data, while the cluster is still untouched. */
+
+#include <inttypes.h>
+
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "deephaven/tls/member-tls.h"
+#include "engine/command-line.h"
+#include "engine/notes.h"
+#include "restore.h"
+
+static char *advise_quota(const Work *w, const Host *h) {
+        return format("Raise the quota; run on %s: sed -i -e '$a quota-backend-bytes: %" PRIu64
+                      "' -e '/^quota-backend-bytes:/d' %s",
+                      h->address, 2 * restore_backup(w)->bytes, DH_ETCD_CONFIG);
+}
+
+static char *advise(const Work *w, const Host *h, TrialFault fault) {
+        const char *earlier = OPTIONS(w, restore_options).leave_out;
+        _cleanup_free_ char *option = NULL, *command = NULL;
+
+        if (fault == TRIAL_FULL)
+                return advise_quota(w, h);
+
+        if (h->this_host && fault == TRIAL_OTHER && !streq(h->facts.unit.load_state, "loaded"))
+                return strdup("The backup's configuration does not work on this host. Let the installer create a "
+                              "cluster, and restore into that");
+        if (h->this_host)
+                return NULL;
+
+        option = format("leave-out=%s%s%s", earlier ?: "", earlier ? "," : "", h->address);
+        command = option ? request_command(w->request, option) : NULL;
+        return command ? format("To restore without this member: %s", command) : NULL;
+}
+
+Trial restore_trial(const Work *w, const char *staged_by) {
+        return (Trial){
+                .staged_by = staged_by,
+                .staged_bytes = restore_backup(w)->bytes,
+                .passwords = restore_passwords(w),
+                .revision = NOTES(w, restore_notes).cluster->revision,
+                .writes = true,
+                .advice = advise,
+        };
+}
+
+/* Each etcd is alone in its trial. A member that was unpacked from the backup is trusted by restore-config. */
+static int check_pair(const Work *w, const Host *h, const Host *peer, char **reterr) {
+        _cleanup_(member_tls_done) MemberTls own = {}, other = {};
+        int r;
+
+        r = member_tls_parse(h->facts.tls, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = member_tls_parse(peer->facts.tls, &other, reterr);
+        if (r < 0)
+                return r;
+
+        if (!own.peer.verifies || other.peer.chain.n == 0 || !streq(peer->facts.unit.load_state, "loaded") ||
+            certificates_find_anchor(&own.peer.trust, &other.peer.chain))
+                return 0;
+
+        return fail_with_option(w->request, "force", reterr, -EKEYREJECTED,
+                                "%s: its trusted-ca-file does not verify the peer certificate of %s, so the two could "
+                                "not form a cluster. See: dhetcd doctor. If the other members are enough",
+                                h->address, peer->address);
+}
+
+static int restore_try_apply(void *world, char **reterr) {
+        Work *w = world;
+        const Trial trial = restore_trial(w, "restore-stage");
+        int r;
+
+        r = trial_pass(w, &trial, reterr);
+        if (r < 0 || w->request->force)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                FOREACH_HOST (peer, w, HOSTS_MEMBERS) {
+                        if (peer == h)
+                                continue;
+
+                        r = check_pair(w, h, peer, reterr);
+                        if (r < 0)
+                                return r;
+                }
+
+        return 0;
+}
+
+static void restore_try_foresee(void *world, StepForecast *f) {
+        f->seconds = 2 + (unsigned) (restore_backup(world)->bytes >> 27);
+        f->why = "in a private network, on a copy; a member that would not start or serve refuses the job";
+}
+
+const Step step_restore_try = {
+        .name = "restore-try",
+        .title = "Trying each member's etcd with the restored data",
+        .asks = CHANGES_MEMBERS,
+        .foresee = restore_try_foresee,
+        .apply = restore_try_apply,
+};

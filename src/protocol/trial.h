@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The trial of a member: what the method TryMember hands to "dhetcd-survey trial", and the answer of both. */
+
+#include "host-requests.h"
+
+/* The unit has a tmpfs of its own here. */
+#define TRIAL_DIR "/run/dhetcd"
+#define TRIAL_DATA_DIR TRIAL_DIR "/data"
+
+typedef struct TrialInput {
+        Pool *pool;
+        TryMemberRequest request;
+        uint64_t timeout; /* for the start, and for each question that reads all data */
+
+        const char *program;      /* NULL: etcd is looked for in $PATH */
+        const char *config;       /* the text of config.yaml */
+        const char *user, *group; /* as the unit has them; the group may be NULL */
+        char *const *groups, *const *environment;
+
+        const char *client_url, *server_name;
+        const char *trust;                /* PEM, for the client port */
+        const char *cert_file, *key_file; /* of the root client; NULL: it has none */
+        const char *peer_url;             /* NULL: the peer port is not tried */
+} TrialInput;
+DECLARE_RECORD(TrialInput, trial_input);
+
+typedef struct TrialAnswer {
+        Pool *pool;
+        bool started;
+        int error;             /* of the start or of the root client; -EDQUOT: the database is full */
+        const char *why;       /* in etcd's words */
+        const char *rejection; /* why etcd has last rejected a connection */
+        const char *untried;   /* why the root client could not be tried */
+        int64_t revision;
+        const char *alarms;   /* that the data came with */
+        const json_t *survey; /* a SurveyAnswer */
+} TrialAnswer;
+DECLARE_RECORD(TrialAnswer, trial_answer);

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""One kind of job in one odd state. It is right if the job succeeds, or if it ends with everything as before and its
+printed commands lead to success."""
+
+import re
+import typing
+
+from dhlab import LabError, fingerprint
+from dhlab.host import Host
+from dhlab.odd import CLIENTS, STATES, Scene
+from dhlab.operator import Answer, Operator, verb_of
+from dhlab.run import wait_until
+
+from .stage import INSTALLER, MEMBERS, Stage
+
+# In the order in which they are run. The doctor stands for the kind "repair", to which it leads.
+KINDS = {
+    "restore": "restore --yes {backup}",
+    "rescue": "rescue --yes-i-lose-quorum",
+    "renew": "renew --yes",
+    "defrag": "defrag --yes --force",
+    "doctor": "doctor",
+    "replace": "replace --yes {old} {new}",
+    "remove": "remove --yes {old}",
+    "add": "add {new}",
+    "backup": "backup",
+    "verify-backup": "backup --verify {backup}",
+    "prune-data": "prune-data --yes",
+    "rehearse": "rehearse {new}",
+    "grow": f"grow --installer-dir={INSTALLER} {{new}}",
+    "install": f"install --installer-dir={INSTALLER}",
+}
+MENDING = ("restore", "rescue", "doctor")  # afterwards clients work, whatever the state was
+CTL = "/usr/illumon/latest/bin/etcdctl.sh"
+KEY = "/schema/key-000000"
+
+
+def need(condition: object, otherwise: str) -> None:
+    if not condition:
+        raise LabError(otherwise)
+
+
+class Cell:
+    def __init__(self, lab: Stage, kind: str, name: str, log: typing.Callable[[str], None]) -> None:
+        self.lab, self.kind, self.name, self.state = lab, kind, name, STATES[name]
+        self.operator = Operator(lab, log=log, severities=("error",))
+        members = lab.hosts[:MEMBERS]
+        self.scene = Scene(lab, members, members[0 if kind == "rescue" else -1])
+
+    def running(self) -> list[Host]:
+        return [host for host in self.lab.hosts if host.init_pid()]
+
+    def writes(self) -> bool:
+        return self.lab.exec("dh1", [CTL, "--dial-timeout=3s", "put", "/cell", "1"], check=False).returncode == 0
+
+    def arrange(self) -> str:
+        """Returns the command."""
+        self.lab.reset(with_spare="{new}" in KINDS[self.kind] or self.name == "learner")
+        self.state.make(self.scene)
+
+        backup = self.lab.backup
+        if self.state.in_data and "{backup}" in KINDS[self.kind]:
+            backup = "/root/odd.snapshot"
+            self.lab.etcdctl("dh1", "snapshot", "save", backup)
+        if self.kind == "prune-data":
+            self.lab.exec("dh2", ["mkdir", "/var/lib/etcd/dh/old.dhetcd-0badcafe.rescue-data"])
+        if self.kind == "rescue":
+            for host in self.scene.members[1:]:
+                host.cut_power()
+        return "dhetcd " + KINDS[self.kind].format(backup=backup, old=self.scene.odd.address,
+                                                   new=self.lab.hosts[-1].address)
+
+    def check_unlocked(self) -> None:
+        locked = [host.name for host in self.running() if host.path("/var/lib/dhetcd/host/lock.json").exists()]
+        need(not locked, f"{locked} stay locked")
+
+    def check_as_before(self, answer: Answer, before: dict[Host, dict], wrote: bool) -> None:
+        need(answer.state in (None, "refused", "rolled-back"), f"the job is {answer.state}")
+        self.check_unlocked()
+        for host, was in before.items():
+            now = fingerprint.take(host)
+            if was["unit"]["ActiveState"] != "active":  # it fails and is started again, all the time
+                now["unit"] = was["unit"]
+            need(not fingerprint.undone(was, now), f"{host.name} has changed: {fingerprint.undone(was, now)}")
+        if wrote:
+            wait_until("clients write as before", self.writes, 20, every=1)
+
+    def was_done_otherwise(self) -> bool:
+        """A restore does for a rescue, and an addition for the replacement of a member that was removed."""
+        done = {verb_of(answer.command) for answer in self.operator.answers if answer.code == 0}
+        return {"rescue": "restore", "replace": "add"}.get(self.kind, "") in done
+
+    def follow(self, answer: Answer) -> str:
+        if self.state.words and re.search(self.state.words, answer.text):
+            self.scene.sh(self.state.by_hand)
+            need(self.operator.obey("dh1", answer.command), "it fails although the cause is mended")
+            return "hand"
+        need(self.operator.follow(answer) or self.was_done_otherwise(), "the printed commands do not lead to success")
+        return "led"
+
+    def check_success(self, wrote: bool) -> None:
+        self.check_unlocked()
+        mended = self.kind in MENDING or (self.kind == "renew" and "expired" in self.name)
+        if not wrote and not mended:
+            return
+
+        wait_until("clients write", self.writes, 20, every=1)
+        need((KEY in self.lab.etcdctl("dh1", "get", KEY).stdout) == (self.name != "empty"), "the keys are not right")
+        if mended:
+            urls = {url for member in self.lab.members(status=False)["members"] for url in member["peerURLs"]}
+            self.lab.check_clients(*(h.name for h in self.running() if f"https://{h.address}:2380" in urls))
+        if self.name != "auth-off" or self.kind == "doctor":
+            anonymous = ["etcdctl", f"--cacert={CLIENTS}/root/cacert", "--endpoints=https://127.0.0.1:2379", "get", KEY]
+            need(self.lab.exec("dh1", anonymous, check=False).returncode != 0, "everybody can read")
+
+    def run(self) -> str:
+        """Returns how the job came to succeed: "ok" at once, "led" by its commands, or after a repair by "hand"."""
+        command = self.arrange()
+        wrote = self.kind != "rescue" and self.writes()
+        before = {host: fingerprint.take(host) for host in self.running()}
+
+        result, answer = "ok", self.operator.type("dh1", command)
+        if not self.operator.is_done(answer):
+            self.check_as_before(answer, before, wrote)
+            result = self.follow(answer)
+        self.check_success(wrote)
+        return result

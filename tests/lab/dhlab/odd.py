@@ -1,0 +1,276 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Odd states of a cluster, for tests/lab/states and tests/lab/lives. Each is made from a healthy cluster."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import typing
+
+from . import extras
+from .client import Client
+from .errors import LabError
+from .grpc import field
+from .host import Host
+from .run import wait_until
+
+if typing.TYPE_CHECKING:
+    from .lab import Lab
+
+CONFIG = "/etc/etcd/dh/latest/config.yaml"
+SSL = "/etc/etcd/dh/latest/ssl"
+DATA = "/var/lib/etcd/dh/$(basename $(readlink /etc/etcd/dh/latest))"
+CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
+CA = "/etc/sysconfig/deephaven/etcd/ca/ca"
+PAST = "-not_before 20200101000000Z -not_after 20210101000000Z"
+CLOCK = "/etc/systemd/system/dhetcdd.service.d/clock.conf /etc/systemd/system/dhetcd-.service.d/clock.conf"
+QUOTA = 4 << 20
+NOSPACE, CORRUPT = 1, 2  # etcd's AlarmType
+
+
+class NotPossible(LabError):
+    """The lab lacks something that the state needs."""
+
+
+@dataclasses.dataclass
+class Scene:
+    """A state of one host is that of `odd`, which is one of `members`."""
+
+    lab: Lab
+    members: list[Host]
+    odd: Host
+
+    def sh(self, script: str, host: Host | None = None, text: str | None = None) -> str:
+        return (host or self.odd).exec(["bash", "-ec", script], timeout=120, input=text or "").stdout
+
+    def etcdctl(self, *words: str) -> str:
+        return self.lab.etcdctl(self.odd.name, *words).stdout
+
+    def header(self) -> dict[str, int]:
+        return json.loads(self.etcdctl("get", "none", "-w", "json"))["header"]
+
+    def restart_all(self, meanwhile: str) -> None:
+        for host in self.members:
+            self.sh(f"systemctl stop dh-etcd; {meanwhile}; systemctl start dh-etcd", host)
+        self.lab.wait_healthy(len(self.members))
+
+    def fail_to_start(self, meanwhile: str) -> None:
+        self.sh(f"systemctl stop dh-etcd; {meanwhile}; ! systemctl start dh-etcd")
+
+    def reissue(self, hosts: list[Host], pattern: str, options: str) -> None:
+        """Has the CA sign the same certificates again."""
+        files = [(host, path) for host in hosts for path in self.sh(f"ls {pattern} || true", host).split()]
+        issuers = [self.issuer_of(host.read(path)) for host, path in files]
+        if not files:
+            raise NotPossible(f"there is no {pattern}")
+        for (host, path), issuer in zip(files, issuers):
+            signed = self.sh(f"openssl x509 -CA {CA}.crt -CAkey {CA}.key {options}", issuer, host.read(path))
+            self.sh(f"cat >{path}", host, signed)
+
+    def issuer_of(self, certificate: str) -> Host:
+        for host in self.members:
+            if "OK" in self.sh(f"openssl verify -no_check_time -CAfile {CA}.crt || true", host, certificate):
+                return host
+        raise NotPossible("no member has the key of the CA")
+
+    def raise_alarm(self, alarm: int) -> None:
+        client = Client(self.lab)
+        client.call("Maintenance/Alarm", field(1, 1) + field(2, self.header()["member_id"]) + field(3, alarm))
+        client.close()
+
+
+@dataclasses.dataclass(frozen=True)
+class State:
+    make: typing.Callable[[Scene], None]
+    client_auth: str = "password"  # the lab's switch
+    in_data: bool = False  # a backup has the state too
+    in_lives: bool = True  # it loses no key, survives a boot, and printed commands mend it
+    words: str = ""  # no command can mend it: a message with these words makes a person run `by_hand` on the host
+    by_hand: str = ""
+
+
+STATES: dict[str, State] = {}
+
+
+def state(**traits: typing.Any) -> typing.Callable:
+    def register(make: typing.Callable[[Scene], None]) -> typing.Callable[[Scene], None]:
+        STATES[make.__name__.replace("_", "-")] = State(make, **traits)
+        return make
+    return register
+
+
+# -- certificates -------------------------------------------------------------------------------
+@state()
+def server_expired(s: Scene) -> None:
+    s.reissue(s.members, f"{SSL}/server.crt", PAST)
+
+
+@state()
+def peer_expired(s: Scene) -> None:
+    """Only the open connections hold the quorum."""
+    s.reissue(s.members, f"{SSL}/peer.crt", PAST)
+
+
+@state()
+def member_expired(s: Scene) -> None:
+    s.reissue([s.odd], f"{SSL}/{{server,peer}}.crt", PAST)
+
+
+@state(in_lives=False)
+def ca_expired(s: Scene) -> None:
+    expired = s.sh(f"openssl x509 -in {CA}.crt -key {CA}.key {PAST}", s.issuer_of(s.odd.read(f"{SSL}/peer.crt")))
+    for host in s.members:
+        s.sh(f"tee {SSL}/ca.crt {CLIENTS}/*/cacert", host, expired)
+        s.lab.set_switch(host.name, ca="new")
+
+
+@state(client_auth="cert")
+def client_expired(s: Scene) -> None:
+    s.reissue(s.members, f"{CLIENTS}/*/cert", PAST)
+
+
+@state(in_lives=False)
+def allowed_cn(s: Scene) -> None:
+    """The peers share a name that the generator does not give."""
+    s.reissue(s.members, f"{SSL}/peer.crt", "-subj /O=Deephaven/CN=etcd-peer -days 900")
+    s.restart_all(rf"sed -i 's/^peer-transport-security:/&\n  allowed-cn: [etcd-peer]/' {CONFIG}")
+
+
+# -- etcd's data --------------------------------------------------------------------------------
+@state(in_data=True, in_lives=False)
+def nospace(s: Scene) -> None:
+    """The history of one key has filled the database."""
+    s.restart_all(f"echo 'quota-backend-bytes: {QUOTA}' >>{CONFIG}")
+    client = Client(s.lab)
+
+    def is_full() -> bool:
+        try:
+            client.put("/history", os.urandom(50_000), 20)
+        except OSError as e:
+            return "space exceeded" in str(e)
+        return False
+
+    wait_until("the database is full", is_full, 120, every=0.001)
+    client.close()
+
+
+@state(in_data=True)
+def stale_alarm(s: Scene) -> None:
+    s.raise_alarm(NOSPACE)
+
+
+@state(in_data=True)
+def corrupt(s: Scene) -> None:
+    s.raise_alarm(CORRUPT)
+
+
+@state(in_data=True, in_lives=False)
+def auth_off(s: Scene) -> None:
+    s.etcdctl("auth", "disable")
+
+
+@state(in_data=True, in_lives=False)
+def empty(s: Scene) -> None:
+    s.etcdctl("del", "--prefix", "")
+    compacted(s)
+
+
+@state(in_data=True)
+def compacted(s: Scene) -> None:
+    """The newest revision is a deletion, which the compaction may drop from the file."""
+    s.etcdctl("put", "/passing", "by")
+    s.etcdctl("del", "/passing")
+    s.etcdctl("compact", "--physical", str(s.header()["revision"]))
+
+
+@state()
+def damaged(s: Scene) -> None:
+    if len(s.members) < 3:
+        raise NotPossible("the others would have no quorum")
+    s.fail_to_start(f"dd if=/dev/urandom of={DATA}/member/snap/db bs=4096 count=2 conv=notrunc")
+
+
+# -- members ------------------------------------------------------------------------------------
+@state(in_lives=False)
+def member_off(s: Scene) -> None:
+    s.members[-1].cut_power()
+
+
+@state()
+def cannot_start(s: Scene) -> None:
+    s.fail_to_start(f"chown root:root {SSL}/peer.key; chmod 600 {SSL}/peer.key")
+
+
+@state(in_lives=False)
+def cannot_restart(s: Scene) -> None:
+    """It runs, and nothing shows that its next start will fail."""
+    s.sh(f"chown root:root {CONFIG}; chmod 600 {CONFIG}")
+
+
+@state(in_lives=False)
+def watchdog(s: Scene) -> None:
+    s.sh("systemd-run -q sh -c 'while sleep 0.5; do systemctl start --no-block dh-etcd; done'")
+
+
+@state()
+def learner(s: Scene) -> None:
+    """Somebody has added it by hand, and never started it."""
+    others = [host for host in s.lab.hosts if host not in s.members]
+    if not others:
+        raise NotPossible("every host is a member")
+    argv = ["member", "add", "left", "--learner", f"--peer-urls=https://{others[-1].address}:2380"]
+    wait_until("etcd takes a learner", lambda: s.lab.etcdctl(s.odd.name, *argv, check=False).returncode == 0, 60,
+               every=1)
+
+
+# -- hosts --------------------------------------------------------------------------------------
+@state(in_lives=False)
+def wrong_password(s: Scene) -> None:
+    s.sh(f"echo wrong >{CLIENTS}/root/password", s.members[0])
+
+
+@state(in_lives=False)
+def wal_dir(s: Scene) -> None:
+    s.restart_all(f"install -d -o etcd /fast; mv {DATA}/member/wal /fast; echo 'wal-dir: /fast/wal' >>{CONFIG}")
+
+
+def fill_disk(s: Scene, folder: str) -> None:
+    s.sh("systemctl stop dh-etcd dhetcdd; cp -a /var/lib/etcd /root; "
+         "mount -t tmpfs -o size=700M,mode=755 data /var/lib/etcd; cp -a /root/etcd /var/lib; systemctl start dh-etcd; "
+         f"mkdir {folder}; fallocate -l $(($(df --output=avail -m {folder} | tail -1) - 70))M {folder}/filler")
+    s.lab.wait_healthy(len(s.members))
+
+
+@state(in_lives=False, words="MiB (are )?free", by_hand="rm -r /var/lib/etcd/other")
+def disk_full(s: Scene) -> None:
+    fill_disk(s, "/var/lib/etcd/other")
+
+
+@state(in_lives=False)
+def old_data(s: Scene) -> None:
+    """What an earlier restore has set aside fills the disk."""
+    fill_disk(s, f"{DATA}.dhetcd-0badcafe.restore-stage")
+
+
+@state(in_lives=False, words="clock", by_hand=f"rm {CLOCK}; systemctl daemon-reload; systemctl stop dhetcdd")
+def clock(s: Scene) -> None:
+    """Containers share the kernel's clock, so it is an hour ahead for dhetcd and the vendor's scripts, not for etcd."""
+    extras.install(s.odd, "libfaketime")
+    library = s.sh("ls /usr/lib/*/faketime/libfaketimeMT.so.1").strip()
+    s.sh(f"mkdir -p $(dirname {CLOCK}); tee {CLOCK}; systemctl daemon-reload; systemctl stop dhetcdd",
+         text=f"[Service]\nEnvironment=LD_PRELOAD={library} FAKETIME=+1h DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1 "
+              "FAKETIME_DISABLE_SHM=1\n")
+
+
+# -- several at once ----------------------------------------------------------------------------
+@state(in_lives=False)
+def expired_and_off(s: Scene) -> None:
+    s.reissue(s.members, f"{SSL}/{{server,peer}}.crt", PAST)
+    member_off(s)
+
+
+@state(in_lives=False)
+def expired_and_damaged(s: Scene) -> None:
+    damaged(s)
+    s.reissue(s.members, f"{SSL}/{{server,peer}}.crt", PAST)
