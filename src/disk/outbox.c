@@ -120,8 +120,8 @@ int outbox_withdraw(const char *event, char **reterr) {
                         return -ENOMEM;
                 (void) (read_file(error, TEXT_SIZE_MAX, /* follow= */ false, &cause, NULL) < 0);
                 result = fail_also(reterr, result, -ECOMM, cause ?: "its delivery has not ended");
-                (void) unlink(error);
-                (void) unlink(*path);
+                (void) (unlink_durable(error) < 0);
+                (void) (unlink_durable(*path) < 0);
         }
         return result;
 }

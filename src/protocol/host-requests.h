@@ -249,7 +249,11 @@ typedef struct StoreCopyRequest {
         Pool *pool;
         bool configuration; /* the file is configuration.tar, and not etcd.snapshot */
 } StoreCopyRequest;
-typedef StoreCopyRequest FetchCopyRequest;
+
+typedef struct FetchCopyRequest {
+        Pool *pool;
+        bool configuration;
+} FetchCopyRequest;
 
 /* X(method, function). A method that is not listed has no arguments of its own. */
 #define HOST_CHANGE_REQUESTS(X)                                                                                        \

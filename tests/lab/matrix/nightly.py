@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The nightly backup of two members. However it ends, every backup that a host lists is whole, the earlier one is pruned
-only for a verified one, and the next night needs no help."""
+"""The nightly backup of two members. However it ends, every backup that a host lists is whole, the earlier one is
+pruned only for a verified one, and the next night needs no help."""
 
 import hashlib
 import json
@@ -34,13 +34,14 @@ def check_listed(lab: Site) -> dict[str, list[str]]:
 
 
 def night(lab: Site) -> str:
-    return str(json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup", "--nightly"], timeout=300).stdout)["job"])
+    return str(json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup", "--nightly"]).stdout)["job"])
 
 
 class BackedUp(Site):
     def save(self) -> None:
         for host in self.hosts:
-            self.write(host.name, "/etc/dhetcd/dhetcd.conf.d/keep.conf", "[job]\nKeepBackups=1\n[backup]\nKeepWeeks=0\n")
+            self.write(host.name, "/etc/dhetcd/dhetcd.conf.d/keep.conf",
+                       "[job]\nKeepBackups=1\n[backup]\nKeepWeeks=0\n")
         night(self)
         super().save()
 

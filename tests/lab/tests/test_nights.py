@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shutil
+import ssl
 import time
 import unittest
 
@@ -90,9 +91,9 @@ class Copies(NightCase):
         """The backup from before is held. This host's copy of it has rotted, so another one is restored."""
         self.lab.write("dh1", CONF, "[job]\nKeepBackups=1\n[backup]\nKeepWeeks=0\n")
         good = self.night()
-        self.lab.etcdctl("dh1", "del", "--prefix", "/schema/key-0000")
+        self.lab.etcdctl("dh1", "del", "--from-key", "/d")
         fell = self.night()
-        self.assertIn("has fallen from 200 to 100", self.said(fell))
+        self.assertIn("has fallen from 200 to 66", self.said(fell))
         self.assertRegex(self.dhetcd("doctor").stdout, f"(?s)and verified: job {good}.*backup-keys-fell")
         last = self.night()
         self.assertEqual({job: b["state"] for job, b in self.catalog().items() if ALL[0] in b["copies"]},
@@ -100,7 +101,7 @@ class Copies(NightCase):
 
         self.sh(f"printf rot | dd of={STORE}/{good}/etcd.snapshot bs=1 seek=9000 conv=notrunc")
         plan = self.sh(f"dhetcd plan restore {good}")
-        self.assertIn("The backup has 200 keys, and the cluster now has 100", plan)
+        self.assertIn("The backup has 200 keys, and the cluster now has 66", plan)
         self.assertIn(f"The copy on {ALL[1]} is used", self.sh(f"dhetcd restore --yes {good}"))
         self.assert_has_key()
         listed = self.catalog()
@@ -196,7 +197,8 @@ class Elsewhere(NightCase):
             self.assertIn("200 keys", self.sh(f"dhetcd backup --verify /tmp/{name}"))
         for name in ("cut.gz", "rot.tar"):
             self.assertIn("is damaged", self.sh(f"dhetcd backup --verify /tmp/{name}", expect=REFUSED))
-        self.assertIn("cannot be detected", self.sh("gzip </var/lib/etcd/dh/*/member/snap/db | dhetcd backup --verify -"))
+        self.assertIn("cannot be detected",
+                      self.sh("gzip </var/lib/etcd/dh/*/member/snap/db | dhetcd backup --verify -"))
         self.assertEqual(list(self.lab.host("dh1").path(STORE).iterdir()), [])
 
     def test_restic(self):
@@ -246,7 +248,7 @@ class Monitoring(NightCase):
     def assert_one_mail(self, pattern):
         subjects = self.mails()
         self.assertEqual(len(subjects), 1, subjects)
-        self.assertRegex(subjects[0], pattern)
+        self.assertRegex(subjects[0], pattern, self.lab.journal("dh1", "-n", "40"))
 
     def metrics(self):
         served = self.sh("curl -sSf http://127.0.0.1:9100/metrics")
@@ -269,7 +271,8 @@ class Monitoring(NightCase):
         job = self.night()
         again = f"systemctl reset-failed; systemctl start dhetcd-notify@{job}"
         subjects = self.mails()
-        self.sh(f"for i in $(seq 14); do {again}; done; for i in $(seq 25); do dhetcd doctor --test-notification; done; "
+        self.sh(f"for i in $(seq 14); do {again}; done; "
+                "for i in $(seq 25); do dhetcd doctor --test-notification; done; "
                 "cp /usr/share/dhetcd/notify/dhetcd-notify@.service /etc/systemd/system; systemctl daemon-reload; "
                 f"for i in $(seq 10); do {again}; done; "
                 "rm /etc/systemd/system/dhetcd-notify@.service; systemctl daemon-reload")
@@ -286,8 +289,8 @@ class Monitoring(NightCase):
             self.assertEqual(found[f"dhetcd_{name}"], value, name)
         self.assertLess(*(found[f'dhetcd_database_{x}_bytes{{member="{ALL[0]}"}}'] for x in ("size", "quota")))
         name = next(name for name in found if 'certificate="/' in name)
-        self.assertEqual(found[name], int(self.sh("date +%%s -d \"$(openssl x509 -noout -enddate -in %s | cut -d= -f2)\""
-                                                  % name.split('"')[1])))
+        end = self.lab.exec("dh1", ["openssl", "x509", "-noout", "-enddate", "-in", name.split('"')[1]]).stdout
+        self.assertEqual(found[name], ssl.cert_time_to_seconds(end.strip().partition("=")[2]))
 
         rules = shutil.copytree(CONTRIB / "prometheus", self.lab.host("dh1").path("/root/rules"))
         self.assertLessEqual(set(re.findall(r"dhetcd_\w+", (rules / "dhetcd.rules.yml").read_text())),
