@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Events, and their text: "add dh1 dh4 at=run.promote.applied cut=dh1; on dh1; doctor dh2 boots"."""
+
+import dataclasses
+import re
+
+HOSTS = ("dh1", "dh2", "dh3", "dh4")
+
+# The command of each event that the operator types on its first host. {0} and {1} are the addresses of its other hosts.
+COMMANDS = {
+    "add": "add --move-data-aside {0}",
+    "rehearse": "rehearse {0}",
+    "remove": "remove {0}",
+    "replace": "replace --move-data-aside {0} {1}",
+    "rollback": "rollback {addition}",
+    "backup": "backup",
+    "verify-backup": "backup --verify",
+    "restore": "restore {backup}",
+    "rescue": "rescue --yes-i-lose-quorum",
+    "defrag": "defrag --force",
+    "renew": "renew",
+    "renew-first": "renew --first-phase",
+    "doctor": "doctor",
+}
+HAPPENINGS = ("off", "on", "timer", "prune", "state", "same-ca")
+
+
+@dataclasses.dataclass(frozen=True)
+class Event:
+    verb: str
+    hosts: tuple[str, ...] = ()
+    at: str = ""  # the failpoint at which the job is interrupted
+    cut: str = ""  # the host that loses power there; without one the worker is killed
+    name: str = ""  # of an odd state
+    boots: bool = False  # whether the operator can switch hosts on
+
+    def __str__(self) -> str:
+        settings = [f"{key}={getattr(self, key)}" for key in ("at", "cut", "name") if getattr(self, key)]
+        return " ".join([self.verb, *self.hosts, *settings, *["boots"] * self.boots])
+
+
+def parse_one(text: str) -> Event:
+    verb, *words = text.split()
+    hosts = tuple(word for word in words if word in HOSTS)
+    settings = dict(word.split("=", 1) for word in words if re.fullmatch(r"(at|name)=.+|cut=dh[1-4]", word))
+    if verb not in (*COMMANDS, *HAPPENINGS) or len(hosts) + len(settings) + ("boots" in words) != len(words):
+        raise ValueError(f"'{text.strip()}' is not a valid event")
+    if verb in COMMANDS and len(hosts) != 1 + len(re.findall(r"{\d}", COMMANDS[verb])):
+        raise ValueError(f"'{text.strip()}' has the wrong number of hosts")
+    return Event(verb, hosts, boots="boots" in words, **settings)
+
+
+def parse(text: str) -> list[Event]:
+    return [parse_one(part) for part in re.split(r"[;\n]", text) if part.strip()]
+
+
+def to_text(events: list[Event]) -> str:
+    return "; ".join(map(str, events))

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Lives one life in a lab of its own."""
+
+import dataclasses
+import pathlib
+import time
+import traceback
+import typing
+
+from dhlab import Lab, LabError
+
+from . import oracle
+from .draw import Draw
+from .events import HOSTS, Event, to_text
+from .world import World
+
+
+@dataclasses.dataclass
+class Life:
+    """With a seed the events are drawn; without one they are replayed."""
+    name: str
+    events: list[Event] = dataclasses.field(default_factory=list)
+    seed: int | None = None
+    length: int = 0
+    fault: str = ""
+    seconds: float = 0
+
+    @property
+    def symptom(self) -> str:
+        """The fault without its details."""
+        return "".join(c for c in self.fault.partition(":")[0] if not c.isdigit())
+
+
+def new_lab(name: str) -> Lab:
+    return Lab(name=name, hosts=len(HOSTS), members=3, keys=30, replace=True, thrifty=True,
+               meson_options=["-Dfailpoints=true"])
+
+
+def live_in(lab: Lab, life: Life, log: typing.Callable[[str], None]) -> None:
+    """Raises LabError if the life is wrong. `life.events` are then those that have happened."""
+    world = World(lab, lambda line: log(f"    {line}"))
+    try:
+        world.rest()
+        events = life.events if life.seed is None else Draw(world, life.seed).life(life.length)
+        life.events = []
+        for event in events:
+            life.events.append(event)
+            log(str(event))
+            world.happen(event)
+        log("the end")
+        world.end()
+        oracle.check(world)
+        if life.seed is not None and not (world.power_cuts and oracle.new_beginnings(world)):
+            raise LabError("no restore has succeeded: the operator has tried several times")
+    finally:
+        world.writes.stop()
+
+
+def live(life: Life, logs: pathlib.Path, verbose: bool, keep: bool) -> Life:
+    began, lab = time.monotonic(), new_lab(life.name)
+    with open(logs / f"{life.name}.log", "w", buffering=1, encoding="utf-8") as file:
+        def log(line: str) -> None:
+            print(time.strftime("%T"), line, file=file)
+            if verbose:
+                print(time.strftime("%T"), line[:300], flush=True)
+
+        try:
+            live_in(lab.up(), life, log)
+        except LabError as e:
+            life.fault = f"{e.what} (on {e.host})" if e.host else e.what
+        except Exception:  # the other lives go on
+            life.fault = f"the test itself has failed: {traceback.format_exc()}"
+        print(f"{life.fault or 'right'}\n{to_text(life.events)}", file=file)
+
+    if life.fault:
+        lab.save_logs()
+    if not (life.fault and keep):
+        lab.down()
+    life.seconds = time.monotonic() - began
+    return life
