@@ -38,6 +38,14 @@ void check_learner_data(Examiner *e, const ViewMember *m, const HostFacts *facts
                         shell_word(path, "DATA-DIR"), shell_word(path, "DATA-DIR"));
 }
 
+/* Both sides log a mismatch of their cluster IDs. The side that has the cluster's ID has the right data. */
+static bool is_about_stranger(const View *v, const char *line) {
+        static const char key[] = "\"local-member-cluster-id\":\"";
+        const char *at = strstr(line, key);
+
+        return at && v->cluster.list && strtoull(at + strlen(key), NULL, 16) == v->cluster.list->cluster_id;
+}
+
 /* Adds a finding if a member that does not work has that text in its journal. The evidence is the newest such line,
  * from a little before the text on. */
 static Finding *find_in_journal(Examiner *e, const ViewHost *h, const char *text) {
@@ -46,10 +54,14 @@ static Finding *find_in_journal(Examiner *e, const ViewHost *h, const char *text
         if (streq(h->facts.unit.load_state, "not-found") || member_works(view_member_at(e->view, h->address)))
                 return NULL;
 
+        /* The lines of a former member are of its past, and its etcd must not be started. */
+        if (!view_member_at(e->view, h->address) && streq(h->facts.unit.unit_file_state, "disabled"))
+                return NULL;
+
         STRV_FOREACH (line, h->facts.journal) {
                 const char *whole = *line, *at = strstr(whole, text);
 
-                if (at)
+                if (at && !is_about_stranger(e->view, whole))
                         found = at - whole > LINE_CONTEXT ? at - LINE_CONTEXT : whole;
         }
         return found ? finding_add(e, h->address, NULL, "journal of dh-etcd: %.300s", found) : NULL;
@@ -66,6 +78,10 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
         /* Old members that knock at a rescued or restored one make it log a mismatch too. Its data is the right one. */
         if (h->facts.origin.job && strv_length(h->facts.origin.left_out) > 0 &&
             streq(h->facts.unit.active_state, "active"))
+                return;
+
+        /* Without a member list nothing shows whose data is wrong. */
+        if (!e->view->cluster.list)
                 return;
 
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
