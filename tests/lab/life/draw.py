@@ -5,13 +5,15 @@ import random
 import time
 import typing
 
+from dhlab.odd import STATES
+
 from .events import HOSTS, Event
 from .oracle import new_beginnings
 from .world import World
 
 WEIGHTS = {"add": 6, "remove": 2, "replace": 2, "rollback": 4, "rehearse": 1, "backup": 2, "verify-backup": 1,
            "restore": 3, "rescue": 2, "defrag": 1, "renew": 1, "renew-first": 1, "doctor": 2, "off": 4, "on": 9,
-           "timer": 2, "prune": 2}
+           "timer": 2, "prune": 2, "state": 3}
 INTERRUPTED = 0.3  # of the jobs
 EXTRA_TRIES = 3  # for the restore that a life still lacks at its end
 
@@ -61,6 +63,10 @@ class Draw:
             yield Event("off", (choice(present + on),))
         elif verb == "prune":
             yield Event("prune", tuple(on))
+        elif verb == "state":
+            names = [name for name, state in STATES.items() if state.in_lives and state.client_auth == "password"]
+            if present == self.members:
+                yield Event("state", (choice(present),), name=choice(names))
         elif verb == "timer":
             yield Event("timer")
         elif verb in ("restore", "rescue"):

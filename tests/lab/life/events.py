@@ -4,6 +4,8 @@
 import dataclasses
 import re
 
+from dhlab.odd import STATES
+
 HOSTS = ("dh1", "dh2", "dh3", "dh4")
 
 # The command of each event that the operator types on its first host. {0} and {1} are the addresses of its other hosts.
@@ -47,6 +49,8 @@ def parse_one(text: str) -> Event:
         raise ValueError(f"'{text.strip()}' is not a valid event")
     if verb in COMMANDS and len(hosts) != 1 + len(re.findall(r"{\d}", COMMANDS[verb])):
         raise ValueError(f"'{text.strip()}' has the wrong number of hosts")
+    if verb == "state" and (len(hosts) != 1 or settings.get("name") not in STATES):
+        raise ValueError(f"'{text.strip()}' needs one host, and one of these names: {', '.join(STATES)}")
     return Event(verb, hosts, boots="boots" in words, **settings)
 
 

@@ -6,7 +6,7 @@ import json
 import time
 import typing
 
-from dhlab import Lab, LabError, grpc
+from dhlab import Lab, LabError, grpc, odd
 from dhlab.client import CLIENT, Client
 from dhlab.host import Host
 from dhlab.operator import ADDRESS, Answer, Operator, verb_of
@@ -28,8 +28,8 @@ RetryBudgetSec=10
 """
 JOB_SECONDS = 600
 ELECTION_SECONDS = 8
-# No life runs the installer.
-IGNORED_FINDINGS = ("cnf-stale",)
+# No life runs the installer, or sets up nightly backups and notifications.
+IGNORED_FINDINGS = ("cnf-stale", "backup-unverified", "backup-not-copied", "notification-unset")
 
 
 class World(Operator):
@@ -99,6 +99,7 @@ class World(Operator):
         for host in hosts:
             wait_until("sshd answers", host.ssh_banner, 120, host.name, every=0.5)
         if hosts:
+            self.hurry_arp()
             self.wait_recovered(hosts)
 
     # -- waiting ----------------------------------------------------------------------------
@@ -137,6 +138,8 @@ class World(Operator):
         elif event.verb == "prune":
             for host in running:
                 self.prune(host)
+        elif event.verb == "state":
+            self.make_odd(hosts[0], odd.STATES[event.name])
         elif hosts[0] in running:
             self.command(event, hosts[0], hosts[1:])
         self.rest()
@@ -150,11 +153,30 @@ class World(Operator):
         self.log(f"{host.name} loses power")
         self.power_cuts += 1
         host.cut_power()
+        self.hurry_arp()
+
+    def hurry_arp(self) -> None:
+        """A connection to a host that is off fails after 0.3 s, not at its timeout."""
+        for host in self.on():
+            host.exec(["ip", "-batch", "-"],
+                      input="ntable change name arp_cache dev host0 retrans 100\nneighbour flush dev host0\n")
 
     def fire_timers(self) -> None:
         for host in self.on():
             host.exec(["systemctl", "start", "dhetcd-recover.service"])
         self.wait_recovered(self.on())
+
+    def make_odd(self, host: Host, state: odd.State) -> None:
+        """A state is made from a cluster whose members all work."""
+        members = self.member_list(host)
+        if not members or not members <= self.writes.hosts_since(time.time() - 5) or \
+                self.type(host.name, "dhetcd doctor").text:
+            return
+        try:
+            state.make(odd.Scene(self.lab, [self.lab.host(name) for name in sorted(members)], host))
+            self.log("the state is made")
+        except odd.NotPossible as e:
+            self.log(e.what)
 
     def prune(self, host: Host) -> None:
         host.write("/etc/dhetcd/dhetcd.conf.d/60-prune.conf", "[job]\nKeepJobs=1\nKeepBackups=1\n")
