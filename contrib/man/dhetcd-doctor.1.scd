@@ -35,7 +35,8 @@ on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 	A host cannot be examined. The evidence has ssh's own message.
 
 *root-client-missing*
-	_/etc/sysconfig/deephaven/etcd/client/root_ is missing, or lacks a file, on this host or on a member. Unpack it as the
+	_/etc/sysconfig/deephaven/etcd/client/root_ is missing on this host, or lacks a file here or on a member. Other members
+	need none, and query nodes have none. Copy it from a member that has it. Or unpack it as the
 	vendor's page does, but only from a package that has the passwords in use; every job of dhetcd leaves such a package.
 
 *cluster-silent*, *alarm*

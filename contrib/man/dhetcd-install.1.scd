@@ -22,8 +22,8 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 	Step 1 of the vendor's page: drop the generated part, from _DH_NODE_COUNT=_ on, and add each _HOST_ as an etcd node with the
 	next _n_ and the roles of *--role=*. An existing node with other roles gets _ROLE_ETCD=true_. Everything else is kept byte
 	for byte, including comments and unknown keys. The change is shown as a diff. The file is replaced atomically, and the old
-	one is kept beside it as _cluster.cnf.TIME.bak_. The command is refused if *check* finds an error, or a _HOST_ is already an
-	etcd node. Without _HOST_, only the generated part is dropped, so that the installer's jar can be run again.
+	one is kept beside it as _cluster.cnf.TIME.bak_. The command is refused if *check* finds an error. A _HOST_ that is already an
+	etcd node stays as it is. Without _HOST_, only the generated part is dropped, so that the installer's jar can be run again.
 
 	_HOST_ is a host name, an address, or _NAME_=_ADDRESS_. A new node gets a _NAME_: for an address, the name that resolves to it
 	on this host. An address without a name is its own _NAME_; it is refused if the file has a _DH_DOMAIN_ROOT_, or a node
@@ -33,8 +33,8 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 *cnf remove* [*--all-roles*] _HOST_...
 	After *dhetcd remove*, *replace* or *rescue*: drop the generated part, and remove each _HOST_ from the etcd nodes. A node
 	with other roles gets _ROLE_ETCD=false_. Any other node, and with *--all-roles* every one, loses its lines, and later nodes
-	are renumbered; comments stay. The diff and the old file are as with *cnf add*. Refused if _HOST_ is not an etcd node of the
-	file, or is the last one.
+	are renumbered; comments stay. The diff and the old file are as with *cnf add*. A _HOST_ that is not an etcd node of the
+	file is passed over; the last one is refused.
 
 *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]
 	Steps 2 and 8 of the vendor's page: run the installer's jar if _cluster.cnf_ lacks its generated part, and then
@@ -63,6 +63,10 @@ operator. The lines begin with "Left to do:". They appear on the terminal, in th
 and in JSON as *left*. They are derived from etcd's member list, the installed _cluster.cnf_ of the job's host, and the one
 in the installer's folder. That folder is the one given to the job, the one from which this host last ran the installer, or
 _DH_LOCAL_DIR_. Each task has one of these IDs:
+
+_nodes-lack_, _members-lack_
+	After an addition: files and keys of _config.yaml_ that all old members share and a new node does not; and those that a new
+	node has, usually from a newer package, and no old member.
 
 _cnf-add_, _cnf-remove_
 	_cluster.cnf_ lacks a member, or has an etcd node that is not a member.

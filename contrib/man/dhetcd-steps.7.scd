@@ -26,6 +26,10 @@ names the path, and the *WritePaths=* of *dhetcd.conf*(5) that allows it. Each s
 _/run/lock_, and sees the folders of _/var/lib/etcd_ without their content. Anything that the generator installs on its own
 host is discarded.
 
+A script has the variables of root's login on its host, and a terminal as its standard input, on which nobody types: see
+*LoginEnvironment=*, *Environment=* and *Answer=* in *dhetcd.conf*(5). Its output goes to the journal. If it fails, *dhetcd*
+repeats its last lines before the job's end. They are not in the job's record, which every account can read.
+
 ## Undo
 
 A failure before the last promotion rolls the job back, without restarting any member. First the new nodes leave the member
@@ -244,6 +248,10 @@ settings are used. These keys are a member's own, and stay as they were generate
 _force-new-cluster_, all that end in _-urls_ or _-instance-id_ or begin with _initial-cluster_ or _discovery_, and the paths
 of its certificates, keys and trusted CAs. In the paths of _log-outputs_, a member's name, address and host name are
 replaced with the new node's; the directory must exist there.
+
+A _listen-\*-urls_ key in which all members agree, apart from their own address, is given to the new node too, if it names only
+that address, loopback or all interfaces. Other keys of a member's own that all share, and their drop-ins of
+_dh-etcd.service_, are not copied: the plan says why, and the job names them as left to do.
 
 Files that the settings name are copied too: the keys of _auth-token: jwt_, and the value of each key that ends in _-file_,
 up to 8 files and 640 KiB. A file keeps its path if that is below _/etc/etcd/dh/latest_ and unused. If the node already has

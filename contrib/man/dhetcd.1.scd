@@ -135,7 +135,8 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	part in use, applied raft index, lag behind the highest index, and health. Health is "healthy", "no answer", "not started",
 	"no leader", "lagging" (more than 1000 entries), "alarm", or "other member" (a different member answers at that address).
 	The cause of a missing answer is printed below the table, and so is each alarm with the commands that clear it; a member
-	with an alarm still votes.
+	with an alarm still votes. One line names the first date on which a certificate expires that the answering members show to
+	clients. *doctor* also checks those of peers and CAs.
 
 	Each member is queried at the first of its client URLs that answers. The quorum is reported as lost only if most voters
 	answer at none of their URLs. Without a quorum, the list comes from a single member; if no member answers, from this host's
@@ -465,6 +466,8 @@ A verb refuses an option that it does not take, with exit code 2.
 
 *0*
 	The job succeeded. After *add*, every node is a voting member; after *rollback* and *remove*, none of the job's nodes is.
+	A command that has nothing left to do succeeds too: *add* of members, *remove* of a node that a job of this host has removed,
+	*cancel* or *rollback* of a job that was rolled back, and a repeated *unschedule*, *trust*, *cnf add* or *cnf remove*.
 
 *1*
 	The job was refused by a check, or canceled before any change. Or it failed, and its changes stay; see WHEN SOMETHING FAILS.

@@ -148,10 +148,12 @@ login shell before the connection is established is ignored.
 
 *LoginEnvironment=*
 	_yes_ or _no_: whether the scripts get the variables of root's login on their host: those of _/etc/environment_, and those
-	that root's login shell exports. That shell runs in the script's sandbox, for at most 5 seconds. _pam_env.conf_ is not
+	that root's login shell exports. That shell runs in the script's sandbox: interactively, or if that fails or takes 5
+	seconds, once more without. _pam_env.conf_ is not
 	read, and *TMPDIR* is not passed on. Unless *WritableByOthers=* is set, the login is skipped if another account can change
 	_/etc/environment_, _/etc/profile.d_ or the shell's startup files, and a folder that the login adds to *PATH* is dropped if
-	another account can write it. The script's output says so; no variable is logged. The installer gets the login of the account
+	another account can write it. The script's output says so. Files that these read in turn are not checked. No variable is
+	logged. The installer gets the login of the account
 	that runs it. Read on the host concerned. Default: yes.
 
 *Environment=*

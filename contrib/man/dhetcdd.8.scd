@@ -253,7 +253,10 @@ That line needs the account to have a shell. If system accounts must have _nolog
 an ordinary account instead: name it in _User=_, give it that line, and run the command below on every host. sudo is not
 used.
 
-	usermod -aG dhetcd-ssh USER
+	usermod -aG dhetcd-ssh USER && systemctl reload dbus
+
+dbus-daemon 1.12 sees a new member of a group only after that reload. polkit 0.105 reads no rules: there, copy
+_/usr/share/dhetcd/60-dhetcd.pkla_ to _/etc/polkit-1/localauthority/50-local.d_.
 
 For another group of operators, copy the rules to _/etc/polkit-1/rules.d_, and change the group's name in the copy. The
 original still applies, but allows nothing while its group has no members and its user has no keys.

@@ -14,6 +14,7 @@
 #include "job-text.h"
 #include "journal-follow.h"
 #include "live.h"
+#include "script-tails.h"
 #include "systemd/host-state.h"
 #include "systemd/signal-sender.h"
 #include "table.h"
@@ -23,6 +24,7 @@
 #define SILENCE_USEC (30 * USEC_PER_SEC)     /* then it is said that it does not answer */
 #define LAST_LINE_USEC (500 * USEC_PER_MSEC) /* the journal may be a little behind the bus */
 #define LAST_TICK_USEC (10 * USEC_PER_MSEC)  /* while that line is awaited */
+#define REMINDER_USEC (2500 * USEC_PER_MSEC) /* so long a terminal without the live view may be silent */
 
 typedef struct Follow {
         const char *job;
@@ -37,6 +39,8 @@ typedef struct Follow {
         size_t drawn; /* its lines that are on the screen */
         char *text;   /* the job's, as last reported */
         char *end;    /* its state, once it has ended */
+        ScriptTails tails;
+        uint64_t printed_at; /* now_boot(), of the last line */
         bool silence_reported;
         bool any_line;  /* the journal can be read */
         bool end_shown; /* its newest line is that of its end */
@@ -57,6 +61,7 @@ static void follow_done(Follow *f) {
         sd_bus_slot_unref(f->cancel_slot);
         sd_event_source_unref(f->tick);
         live_free(f->live);
+        script_tails_done(&f->tails);
         journal_follow_free(f->journal);
         disconnect_bus(f);
         sd_event_unref(f->event);
@@ -144,6 +149,17 @@ static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         return l->priority <= (l->of_systemd ? LOG_WARNING : LOG_INFO);
 }
 
+/* The picture stays on the screen, so that the cause and the way out come last. */
+static void print_before_end(Follow *f, bool succeeded) {
+        if (f->live) {
+                draw(f);
+                f->drawn = 0;
+        }
+        if (shows_lines() && !succeeded)
+                script_tails_print(&f->tails);
+        script_tails_done(&f->tails);
+}
+
 static void on_journal_line(void *userdata, const JournalLine *l) {
         static const EventKind ends[] = { EVENT_JOB_SUCCEEDED, EVENT_JOB_REFUSED,  EVENT_JOB_ROLLED_BACK,
                                           EVENT_JOB_STUCK,     EVENT_JOB_CANCELED, EVENT_JOB_RESCUED,
@@ -152,14 +168,19 @@ static void on_journal_line(void *userdata, const JournalLine *l) {
         Follow *f = userdata;
 
         f->any_line = true;
-        if (is_worth_a_line(f, l, end)) {
-                erase(f); /* it comes again below the line */
-                print_journal_line(l);
-        }
+        script_tails_feed(&f->tails, l);
         if (f->live)
                 live_feed(f->live, l);
         if (f->live && end)
                 live_end(f->live, l->usec);
+        if (end)
+                print_before_end(f, streq(l->message_id, event_message_id(EVENT_JOB_SUCCEEDED)));
+
+        if (is_worth_a_line(f, l, end)) {
+                erase(f); /* it comes again below the line */
+                print_journal_line(l);
+                f->printed_at = now_boot();
+        }
         f->end_shown = end; /* an earlier end may be followed by a recovery */
 }
 
@@ -269,6 +290,21 @@ static void poll_job(Follow *f) {
                                                 "GetJob", on_job, f, "s", f->job);
 }
 
+/* The live view has a running clock, once the job has a line in the journal. */
+static void remind_of_job(Follow *f) {
+        _cleanup_free_ char *when = NULL;
+
+        if (f->end || (f->live && f->any_line) || !shows_lines() || !isatty(STDOUT_FILENO) ||
+            now_boot() < f->printed_at + REMINDER_USEC)
+                return;
+
+        erase(f);
+        when = time_to_string(now_real(), TIME_CLOCK);
+        printf("%s Still waiting: ", when ?: "");
+        say(f->text ?: "dhetcdd has not answered yet");
+        f->printed_at = now_boot();
+}
+
 static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
         Follow *f = userdata;
 
@@ -278,7 +314,8 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
                 return sd_event_exit(f->event, 0);
         if (!f->end && now_boot() >= f->ask_at)
                 poll_job(f);
-        if (f->live)
+        remind_of_job(f);
+        if (f->live && !f->end_shown)
                 draw(f);
         (void) sd_event_source_set_time(source, now_boot() + (f->end ? LAST_TICK_USEC : TICK_USEC));
         return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
@@ -383,7 +420,8 @@ static int print_end(Follow *f) {
 }
 
 int follow_job(const char *job, uint64_t since, FollowMode mode) {
-        _cleanup_(follow_done) Follow f = { .job = job, .mode = mode, .answered_at = now_boot() };
+        _cleanup_(follow_done)
+                Follow f = { .job = job, .mode = mode, .answered_at = now_boot(), .printed_at = now_boot() };
         int r;
 
         follow_block_signals(&f.mask);
@@ -403,7 +441,7 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
         r = sd_event_add_time(f.event, &f.tick, CLOCK_BOOTTIME, 0, USEC_PER_MSEC, on_tick, &f);
         if (r >= 0)
                 r = sd_event_loop(f.event);
-        if (f.live && f.end && !f.signal) /* else what was said last stays the last */
+        if (f.live && f.end && !f.end_shown && !f.signal) /* else what was said last stays the last */
                 draw(&f);
         if (f.signal)
                 return EXIT_SIGNAL + f.signal;

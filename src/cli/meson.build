@@ -16,6 +16,7 @@ cli_sources = files(
   'pager.c',
   'password-agent.c',
   'rehearsal.c',
+  'script-tails.c',
   'suggestion.c',
   'table.c',
   'v0.c',

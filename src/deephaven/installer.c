@@ -15,7 +15,6 @@
 void installer_done(Installer *i) {
         free(i->dir);
         free(i->user);
-        free(i->java);
         free(i->jar);
         free(i->script);
         *i = (Installer){};
@@ -92,17 +91,6 @@ static int find_jar(const char *dir, char **ret, char **reterr) {
                 return -errno;
         *ret = TAKE_PTR(found);
         return *ret ? 0 : fail(reterr, -EINVAL, "%s contains no Installer-VERSION.jar", dir);
-}
-
-static int find_java(char **ret, char **reterr) {
-        static const char *const places[] = { "/usr/local/bin/java", "/usr/bin/java", "/bin/java" };
-
-        for (size_t i = 0; i < ELEMENTSOF(places); i++)
-                if (access(places[i], X_OK) >= 0) {
-                        *ret = strdup(places[i]);
-                        return *ret ? 0 : -ENOMEM;
-                }
-        return fail(reterr, -EINVAL, "java is neither in /usr/bin nor in /usr/local/bin: install it, or link it there");
 }
 
 /* 1: it has what the jar generates. 0: it has not yet. */
@@ -205,8 +193,6 @@ int installer_find(const char *dir, Installer *ret, char **reterr) {
                 r = find_jar(dir, &i.jar, reterr);
                 if (r >= 0)
                         r = installer_check_path(i.jar, S_IFREG, i.uid, gid, reterr);
-                if (r >= 0)
-                        r = find_java(&i.java, reterr);
         }
         if (r < 0)
                 return r;

@@ -15,8 +15,8 @@ typedef struct Installer {
         char *dir;
         uid_t uid;
         char *user;
-        char *java, *jar; /* absolute; NULL where the jar need not be run: cluster.cnf has what it generates */
-        char *script;     /* absolute */
+        char *jar;    /* absolute; NULL where the jar need not be run: cluster.cnf has what it generates */
+        char *script; /* absolute */
 } Installer;
 
 void installer_done(Installer *i);

@@ -134,9 +134,31 @@ static int read_archive_data(struct archive *a, Secret *ret, char **reterr) {
         }
 }
 
+/* Zeros may follow the gzip stream, as tar writes them to fill a block. The trailer may itself end with zeros. */
+static bool has_trailer_of(const unsigned char *packed, size_t size, const Secret *unpacked) {
+        uint32_t crc = crc32_of(unpacked->data, unpacked->size);
+
+        for (; size > GZIP_TRAILER_SIZE; size--) {
+                const unsigned char *trailer = packed + size - GZIP_TRAILER_SIZE;
+
+                if (little_endian(trailer) == crc && little_endian(trailer + 4) == (uint32_t) unpacked->size)
+                        return true;
+                if (packed[size - 1] != 0)
+                        break;
+        }
+        return false;
+}
+
+/* libarchive warns of a name that is not ASCII, since our locale is "C". It keeps the name's bytes all the same. */
+static bool header_is_whole(struct archive *a, int result) {
+        const char *text = archive_error_string(a) ?: "";
+
+        return result == ARCHIVE_OK ||
+               (result == ARCHIVE_WARN && (strstr(text, "can't be converted from") || strstr(text, "Can't translate")));
+}
+
 static int gunzip(const void *packed, size_t size, Secret *ret, char **reterr) {
         _cleanup_(archive_free_readerp) struct archive *a = archive_read_new();
-        const unsigned char *trailer;
         struct archive_entry *entry;
         int r;
 
@@ -150,9 +172,7 @@ static int gunzip(const void *packed, size_t size, Secret *ret, char **reterr) {
         r = read_archive_data(a, ret, reterr);
         if (r < 0)
                 return r;
-        trailer = (const unsigned char *) packed + size - GZIP_TRAILER_SIZE;
-        if (little_endian(trailer) != crc32_of(ret->data, ret->size) ||
-            little_endian(trailer + 4) != (uint32_t) ret->size)
+        if (!has_trailer_of(packed, size, ret))
                 return fail(reterr, -EBADMSG, "it is damaged: its checksum is wrong");
         return 0;
 }
@@ -244,8 +264,8 @@ int package_archive_read(const void *packed, size_t size, PackageArchive **ret, 
                 return fail_damaged_archive(a, "it is not a tar archive", reterr);
 
         while ((r = archive_read_next_header(a, &metadata)) != ARCHIVE_EOF) {
-                /* A warning means that something of the entry was not understood, and would be lost. */
-                if (r != ARCHIVE_OK)
+                /* Any other warning means that something of the entry was not understood, and would be lost. */
+                if (!header_is_whole(a, r))
                         return fail_damaged_archive(a, "its tar format is not supported", reterr);
                 if (package_entry_is_beside_top(metadata)) {
                         p->n_dropped++;
@@ -295,7 +315,7 @@ static bool needs_pax(const PackageArchive *p) {
 static int write_entry(struct archive *a, const PackageEntry *e, char **reterr) {
         size_t done = 0;
 
-        if (archive_write_header(a, e->metadata) != ARCHIVE_OK)
+        if (!header_is_whole(a, archive_write_header(a, e->metadata)))
                 return fail(reterr, -EBADMSG, "entry '%s' cannot be written: %s", e->path,
                             archive_error_string(a) ?: "unknown reason");
 

@@ -11,6 +11,7 @@
 #include "basic/names.h"
 #include "cnf-status.h"
 #include "notes.h"
+#include "outline.h"
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 
@@ -210,6 +211,23 @@ static void leave_installer(Site *s, const char *outside) {
                 tasks_add(&s->left, "clients", TAKE_PTR(why), NULL);
 }
 
+static void leave_differences(Work *w, Site *s) {
+        _cleanup_free_ char *missing = outline_list_missing(w), *extra = outline_list_extra(w);
+
+        if (missing)
+                tasks_add(&s->left, "nodes-lack",
+                          format("All old members share files or keys of config.yaml that a new node does not; copy "
+                                 "those that it needs: %s",
+                                 missing),
+                          NULL);
+        if (extra)
+                tasks_add(&s->left, "members-lack",
+                          format("A new node has files or keys of config.yaml that the old members lack, since the "
+                                 "package is not unpacked there; copy those that they need: %s",
+                                 extra),
+                          NULL);
+}
+
 static void find_left(Work *w, Site *s, bool changed) {
         const CnfStatus *cnf = s->edited.nodes ? &s->edited : &s->installed;
         _cleanup_free_ char *outside = NULL;
@@ -227,6 +245,9 @@ static void find_left(Work *w, Site *s, bool changed) {
                     (changed && !s->installed.nodes))
                         leave_installer(s, outside);
         }
+        if (changed && job_adds_members(w->request->kind) && !txn_is_back(w->transaction))
+                leave_differences(w, s);
+
         if (s->job.restored_backup)
                 tasks_add(&s->left, "restart",
                           strdup("Deephaven's processes must be restarted on every host: their logins, watches and "

@@ -12,6 +12,7 @@ engine_sources = files(
   'member-stop.c',
   'notes.c',
   'other-job.c',
+  'outline.c',
   'plan.c',
   'probe.c',
   'report.c',

@@ -75,6 +75,7 @@ typedef struct EtcdStatus {
         uint64_t db_size, db_size_in_use; /* bytes */
         int64_t revision;                 /* of the data it has applied */
         bool learner;
+        int64_t certificate_expires; /* of its client port; CLOCK_REALTIME, 0 if unknown */
         char version[32];
         char *errors; /* NULL, or alarms and such, joined by "; " */
 } EtcdStatus;

@@ -47,6 +47,7 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
                 .login = ETCD_LOGIN_WHEN_REFUSED,
                 .deadline = deadline_after(timeout),
         };
+        GrpcChannel *channel;
         EtcdStatus s;
         int r;
 
@@ -69,6 +70,8 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
                 .revision = answer->header->revision,
                 .learner = answer->is_learner,
         };
+        if (etcd_channel(c, endpoint, q.deadline, &channel, NULL) >= 0)
+                s.certificate_expires = grpc_channel_certificate_expires(channel);
         strcpy(s.version, answer->version);
         r = join_texts(answer->errors, answer->n_errors, &s.errors);
         if (r < 0)

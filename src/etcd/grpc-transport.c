@@ -29,6 +29,7 @@ struct GrpcChannel {
         CURLM *multi;                  /* owns the connection; NULL: not connected */
         CURL *easy;
         char error[CURL_ERROR_SIZE];
+        int64_t certificate_expires;
 };
 
 uint64_t deadline_after(uint64_t usec) {
@@ -153,8 +154,21 @@ static size_t on_curl_header(char *line, size_t size, size_t n, void *userdata) 
                         return _code;                                                                                  \
         } while (false)
 
+static int on_server_certificate(X509_STORE_CTX *context, void *userdata) {
+        GrpcChannel *ch = userdata;
+        struct tm tm = {};
+
+        if (ASN1_TIME_to_tm(X509_get0_notAfter(X509_STORE_CTX_get0_cert(context)), &tm) == 1)
+                ch->certificate_expires = (int64_t) timegm(&tm) * (int64_t) USEC_PER_SEC;
+        return certificate_verify_handshake(context, NULL);
+}
+
+int64_t grpc_channel_certificate_expires(const GrpcChannel *ch) {
+        return ch->certificate_expires;
+}
+
 static CURLcode on_tls_context(CURL *easy, void *context, void *userdata) {
-        SSL_CTX_set_cert_verify_callback(context, certificate_verify_handshake, NULL);
+        SSL_CTX_set_cert_verify_callback(context, on_server_certificate, userdata);
         return CURLE_OK;
 }
 
@@ -193,8 +207,10 @@ static CURLcode set_channel(GrpcChannel *ch, const Transfer *t) {
         if (ch->tls.ca_file) {
                 SET(ch->easy, CURLOPT_CAINFO, ch->tls.ca_file);
                 SET(ch->easy, CURLOPT_CAPATH, NULL); /* else the system's CAs are trusted too */
-                if (!ch->tls.unverified && curl_uses_openssl())
+                if (!ch->tls.unverified && curl_uses_openssl()) {
                         SET(ch->easy, CURLOPT_SSL_CTX_FUNCTION, on_tls_context);
+                        SET(ch->easy, CURLOPT_SSL_CTX_DATA, ch);
+                }
         }
         if (ch->tls.cert_file) {
                 SET(ch->easy, CURLOPT_SSLCERT, ch->tls.cert_file);

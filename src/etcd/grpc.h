@@ -35,6 +35,9 @@ GrpcChannel *grpc_channel_free(GrpcChannel *ch);
 DEFINE_CLEANUP(GrpcChannel *, grpc_channel_free)
 const char *grpc_channel_endpoint(const GrpcChannel *ch);
 
+/* Returns when the certificate expires that the server last showed (CLOCK_REALTIME); 0 if that is unknown. */
+int64_t grpc_channel_certificate_expires(const GrpcChannel *ch);
+
 typedef struct GrpcCall {
         const char *method;   /* "package.Service/Method" */
         const uint8_t *frame; /* the request with its prefix */

@@ -47,6 +47,7 @@ static int describe_member(const View *v, const ViewMember *m, Pool **pool, Memb
                 .raft_index = s->raft_index,
                 .raft_applied_index = s->raft_applied_index,
                 .raft_lag = m->lag,
+                .certificate_expires_usec = s->certificate_expires,
                 .leader = pool_text(pool, ID_TEXT(s->leader)),
         };
         return 0;
@@ -76,6 +77,7 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
                 .quorum = (unsigned) view_voters(v) / 2 + 1,
                 .fault_tolerance = (unsigned) view_fault_tolerance(v),
                 .lost = view_quorum_is_lost(v),
+                .login_refused = view_login_is_refused(v),
                 .alarms = pool_text(&pool, c->alarms),
                 .alarms_explained = pool_text(&pool, alarms),
                 .list = sources[c->source],

@@ -186,6 +186,11 @@ bool view_majority_is_alive(const View *v);
 bool view_quorum_is_lost(const View *v); /* so many voters are silent that no quorum can form */
 uint64_t view_db_size(const View *v);    /* the largest */
 
+/* Returns whether etcd has rejected this host's root client, which says nothing about the quorum. */
+static inline bool view_login_is_refused(const View *v) {
+        return v->cluster.source != LIST_OF_QUORUM && v->cluster.error_code == -EACCES;
+}
+
 /* Returns how many working voters may fail, whichever they are, while the others still form a quorum. Voters that are
  * not connected to each other do not. */
 size_t view_fault_tolerance(const View *v);

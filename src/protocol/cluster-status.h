@@ -12,6 +12,7 @@ typedef struct MemberFigures {
         uint64_t db_size_in_use, db_size;
         uint64_t raft_term, raft_index, raft_applied_index, raft_lag;
         const char *leader;
+        int64_t certificate_expires_usec; /* 0: unknown */
 } MemberFigures;
 DECLARE_RECORD_PART(MemberFigures, member_figures);
 
@@ -30,7 +31,7 @@ typedef struct ClusterStatus {
         size_t n_members;
         const char *cluster_id, *leader;
         unsigned voters, healthy_voters, working_voters, quorum, fault_tolerance;
-        bool lost;
+        bool lost, login_refused;
         const char *alarms, *alarms_explained;
         const char *list, *list_error;
         char *const *foreign_endpoints;

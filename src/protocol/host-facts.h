@@ -109,6 +109,11 @@ typedef struct HostFacts {
                 const json_t *all_settings;
                 const char *settings_error; /* why that is missing, or why a file that it names cannot be read */
         } config;
+        /* What hosts may have in common beside the shared settings: { KEY: s } for the directories and URLs of
+         * config.yaml, with "${address}" for the member's own, and { PATH: "" } for drop-ins of the unit, client
+         * folders and their files, and the files beside config.yaml. NULL from dhetcd 1.1. */
+        const json_t *outline;
+
         const char *authorities; /* PEM of all CA certificates that it trusts, peer's and client's */
         const TlsFacts *tls;     /* NULL without config.yaml, and from dhetcd 1.0 */
         bool after_undo;         /* the request's argument of that name was heeded, which dhetcd 1.1 does not */

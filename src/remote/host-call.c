@@ -213,8 +213,9 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
         if (user && !streq(user, "root") && !streq(user, SSH_GROUP) && is_denial(e))
                 return fail(reterr, -EACCES,
                             "%s: %s may not call %s on that host (%s). A user other than root has to be in the "
-                            "group " SSH_GROUP ", even one who may use sudo; on that host, run: usermod -aG " SSH_GROUP
-                            " %s",
+                            "group " SSH_GROUP ", even one who may use sudo, and polkit 0.105 needs "
+                            "60-dhetcd.pkla as installing.md says; on that host, run: usermod -aG " SSH_GROUP
+                            " %s && systemctl reload dbus",
                             h->address, user, call->method, text ?: e->name, user);
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (streq(table[i].name, e->name))
@@ -247,7 +248,10 @@ static const Hint *hint_for(const char *words) {
                   "authorized_keys, or the key has a passphrase, which a job cannot enter. Check User= in dhetcd.conf "
                   "against /usr/share/doc/dhetcd/installing.md; try as root:",
                   true, true, true },
-                { "connect to host", "check that the host is up and accepts the login; try:", false, true },
+                { "connect to host",
+                  "check that the host is up and accepts the login; if its sshd listens at another address, set "
+                  "HostName=ETCD-ADDRESS SSH-ADDRESS in the section [ssh] of /etc/dhetcd/dhetcd.conf; try:",
+                  false, true },
                 { "systemd-stdio-bridge", "install systemd-stdio-bridge on", true },
         };
 

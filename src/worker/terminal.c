@@ -8,6 +8,7 @@
 #include <sys/ioctl.h>
 
 #include "basic/cleanup.h"
+#include "deephaven/login-environment.h"
 
 #define OUTPUT_VARIABLE "DHETCD_OUTPUT"
 #define EXIT_STDOUT 209 /* as in systemd.exec(5) */
@@ -23,6 +24,7 @@ static int redirect_output(const char *path) {
 
 int terminal_exec(const char *device, char *const *argv) {
         const char *output = getenv(OUTPUT_VARIABLE);
+        _cleanup_(config_freep) Config *config = NULL;
         int fd, error, r;
 
         r = output ? redirect_output(output) : 0;
@@ -37,6 +39,10 @@ int terminal_exec(const char *device, char *const *argv) {
         /* Most programs need no terminal, so they are run all the same. */
         if (*device && (fd < 0 || ioctl(fd, TIOCSCTTY, 0) < 0 || dup2(fd, STDIN_FILENO) < 0))
                 fprintf(stderr, "%s runs without a terminal, which sudo may require: %s\n", argv[0], strerror(errno));
+
+        /* The settings may be closed to the owner of the installer. */
+        if (config_load(NULL, &config, NULL, NULL) >= 0)
+                login_environment_apply(config);
 
         execvp(argv[0], argv);
         error = errno;

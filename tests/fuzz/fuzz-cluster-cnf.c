@@ -59,7 +59,7 @@ static void check_addition(const char *text, size_t size, const char *host) {
         MUST(node && node->etcd);
         MUST(new->n_nodes == old->n_nodes + (node->number > old->n_nodes));
         check_entries(old, new, node->number);
-        MUST(cluster_cnf_add(new, &addition, &again, NULL) == -EINVAL);
+        MUST(cluster_cnf_add(new, &addition, &again, NULL) == 0 && strcmp(again, new->text) == 0);
 }
 
 /* Refused with nothing changed, or the file has no error and one node less. */

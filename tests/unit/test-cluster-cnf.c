@@ -141,6 +141,16 @@ static void test_line_ends(void **state) {
                "DH_NODE_1_ROLE_ETCD=true\nDH_NODE_1_IP=10.0.0.1");
 }
 
+/* A host that is an etcd node already is not added again. */
+static void assert_listed(const char *text, const char *names, const char *expected) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(text);
+        _cleanup_strv_ char **hosts = words(names);
+        _cleanup_free_ char *got = NULL;
+
+        assert_int_equal(cluster_cnf_add(c, &(CnfAddition){ .hosts = hosts, .resolver = &resolver }, &got, NULL), 0);
+        assert_string_equal(got, expected);
+}
+
 /* A host that is there in other roles becomes an etcd node in its own place. */
 static void test_existing_node(void **state) {
         static const char three[] = "DH_NODE_1_IP=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\n"
@@ -160,7 +170,7 @@ static void test_existing_node(void **state) {
 }
 
 static void test_refused(void **state) {
-        refuse(ONE, "10.0.0.1", NULL, "already");
+        assert_listed(ONE, "10.0.0.1", ONE);
         refuse(ONE, "10.0.0.2 10.0.0.2", NULL, "twice");
         refuse(ONE, "new-host", NULL, "10.0.0.1");
         refuse(ONE, "a;b", NULL, "neither");
@@ -237,10 +247,10 @@ static void test_named(void **state) {
                NAMED "DH_NODE_2_NAME=\"Query 1\"\nDH_NODE_2_HOST=b\nDH_NODE_2_ROLE_ETCD=true\n");
         expect(NAMED SECOND("c"), "c=10.0.0.9", "", NULL, NAMED SECOND("c") "DH_NODE_2_INSTALLER_ROUTE=\"10.0.0.9\"\n");
 
-        refuse(NAMED, "10.0.0.1", NULL, "already");
-        refuse(NAMED, "A", NULL, "already");
-        refuse(NAMED, "alias", NULL, "already");
-        refuse(NAMED, "b 10.0.0.2", NULL, "already");
+        assert_listed(NAMED, "10.0.0.1", NAMED);
+        assert_listed(NAMED, "A", NAMED);
+        assert_listed(NAMED, "alias", NAMED);
+        assert_listed(NAMED, "b 10.0.0.2", NAMED SECOND("b"));
         refuse(NAMED, "a=10.0.0.9", NULL, "has 10.0.0.1 and not 10.0.0.9");
         refuse(NAMED, "10.0.0.256", NULL, "neither");
         refuse(NAMED, "c=d", NULL, "neither");
@@ -280,10 +290,10 @@ static void test_removed(void **state) {
                 { NAMED QUERY("2", "true"), "b", true, NAMED "# query\n" },
                 { NAMED QUERY("2", "false"), "b", true, NAMED "# query\n" },
                 { NAMED QUERY("2", "true"), "alias", false, QUERY("1", "true") },
-                { NAMED QUERY("2", "false"), "b", false, NULL, "not an etcd node" },
+                { NAMED QUERY("2", "false"), "b", false, NAMED QUERY("2", "false") },
                 { NAMED QUERY("2", "true"), "a b", false, NULL, "no node has" },
                 { NAMED, "a", false, NULL, "no node" },
-                { NAMED, "b", false, NULL, "not one of its nodes" },
+                { NAMED, "b", false, NAMED },
                 { NAMED SECOND("gone"), "10.0.0.2", false, NULL, "'gone' does not resolve" },
                 { NAMED SECOND("gone"), "gone", false, NAMED "\n" },
         };

@@ -2,6 +2,7 @@
 
 #include "test-util.h"
 
+#include "basic/config-lists.h"
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -232,6 +233,29 @@ static void test_comment_after_a_value(void **state) {
         assert_string_equal(c->script_copy_paths, "/a /b");
 }
 
+static void test_lists_and_line_ends(void **state) {
+        _cleanup_(config_freep) Config *c = NULL, *refused = NULL;
+        _cleanup_free_ char *variables = NULL, *why = NULL;
+
+        put("dhetcd.conf", "[ssh]\rHostName=10.0.0.2 old\rHostName=10.0.0.2\tnew\r\nHostName=FD00:0::3 fd01::3\r"
+                           "[scripts]\rEnvironment=GONE=1\rEnvironment=\rEnvironment=A=1 \"B=2 3\" C='\"'\r"
+                           "Answer=Go on? [y/N]  => y\rAnswer=Press Enter =>");
+        assert_int_equal(config_load(dir, &c, NULL, NULL), 0);
+        assert_string_equal(host_names_find(c->ssh_host_names, "10.0.0.2"), "new");
+        assert_string_equal(host_names_find(c->ssh_host_names, "fd00::3"), "fd01::3");
+        assert_string_equal(host_names_find(c->ssh_host_names, "10.0.0.22"), "10.0.0.22");
+        variables = strv_join(c->script_environment, "|");
+        assert_string_equal(variables, "A=1|B=2 3|C=\"");
+        assert_string_equal(answers_find(c->script_answers, "It exists. Go on? [y/N]"), "y");
+        assert_string_equal(answers_find(c->script_answers, "Press Enter: "), "");
+        assert_null(answers_find(c->script_answers, "Delete all?"));
+
+        put("dhetcd.conf", "[ssh]\nHostName=10.0.0.2\n[scripts]\nEnvironment=A='secret\nAnswer=secret\n");
+        assert_int_equal(config_load(dir, &refused, NULL, &why), -EINVAL);
+        assert_true(strstr(why, ":2: HostName=") && strstr(why, ":4: Environment=") && strstr(why, ":5: Answer="));
+        assert_null(strstr(why, "secret"));
+}
+
 static void test_unknown_is_noted(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
@@ -321,6 +345,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_all_keys_and_dropins, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_each, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_comment_after_a_value, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_lists_and_line_ends, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_unknown_is_noted, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_wrong_values, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_all_errors_are_told, setup, teardown),

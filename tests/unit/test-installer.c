@@ -87,10 +87,8 @@ static void test_jar_is_needed(void **state) {
 
         put("cluster.cnf", CNF, 0644);
         assert_int_equal(unlink(script), 0);
-        if (installer_find(dir, &i, &why) < 0)
-                assert_non_null(strstr(why, "java is neither"));
-        else
-                assert_string_equal(i.jar, jar);
+        assert_int_equal(installer_find(dir, &i, &why), 0);
+        assert_string_equal(i.jar, jar);
         put("Installer-2.jar", "", 0644);
         expect("keep only one of them");
         assert_int_equal(unlink(jar), 0);

@@ -81,22 +81,19 @@ static void draw_step(Chart *c, const JobStep *step) {
         int64_t begun = step->started_usec, ended = step->ended_usec;
         int64_t undo = step->undo_usec, undone = step->undone_usec;
         const char *name = step->step ?: "?", *class = class_of(step->state);
+        int64_t stopped = undo ?: c->until;
+
+        /* An undo overwrites the state. A step that had failed keeps its reason. */
+        if (undo > 0)
+                class = ended == 0 || step->why ? "failed" : "done";
 
         label(c, name);
         if (begun > 0)
-                bar(c,
-                    undo > 0 && ended == 0 ? "failed"
-                    : undo > 0             ? "done"
-                                           : class,
-                    begun,
-                    ended > 0  ? ended
-                    : undo > 0 ? undo
-                               : c->until,
-                    name);
+                bar(c, class, begun, ended ?: stopped, name);
         else if (ended > 0)
                 bar(c, class, ended, ended, step->why ?: name);
         if (undo > 0)
-                bar(c, "undone", undo, undone > 0 ? undone : c->until, "undo");
+                bar(c, undone > 0 ? "undone" : "undoing", undo, undone > 0 ? undone : c->until, "undo");
         c->y += ROW;
 }
 
@@ -172,7 +169,7 @@ static void draw_lag(Chart *c, const Report *report) {
 
         FOREACH_ITEM (line, report, lines)
                 most = lag_of_line(line) > most ? lag_of_line(line) : most;
-        if (most < 0)
+        if (most <= 0) /* the learner had caught up when it was first asked */
                 return;
         label(c, "raft lag");
         fprintf(c->f, "<text class=\"note\" x=\"%.1f\" y=\"%.1f\">at most %lld entries</text>\n", LEFT - 8,

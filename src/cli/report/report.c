@@ -21,8 +21,9 @@ static const char head[] =
         "}\n"
         "td.n { text-align: right; white-space: nowrap } h1 + table td { overflow-wrap: anywhere }\n"
         "pre { white-space: pre-wrap }\n"
-        ".log td:first-child, .steps td:nth-child(3), th { white-space: nowrap }\n"
+        ".log td:first-child, .steps td:nth-child(-n+3), th { white-space: nowrap }\n"
         "code, pre, .log td { font-family: ui-monospace, monospace; font-size: 12px; overflow-wrap: anywhere }\n"
+        "@media (min-width: 50rem) { .log td:nth-child(2) { white-space: nowrap } }\n"
         ".badge { padding: .1em .6em; border-radius: 1em; color: #fff; background: #777 }\n"
         ".succeeded, .done { background: #2a7d3f; fill: #2a7d3f }\n"
         ".refused, .failed, .stuck { background: #b3261e; fill: #b3261e }\n"
@@ -96,7 +97,7 @@ static void write_step(FILE *f, const JobView *job, const JobStep *step) {
 
         fputs("<tr>", f);
         element(f, "td", step->step);
-        element(f, "td", step->state);
+        element(f, "td", step->why && streq(step->state, "undone") ? "failed, undone" : step->state);
         write_time(f, step->started_usec);
         write_span(f, step->started_usec, step->ended_usec);
         write_span(f, step->undo_usec, step->undone_usec);

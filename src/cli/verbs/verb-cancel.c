@@ -71,13 +71,24 @@ static int print_canceled(const char *id, const JobEntry *job) {
 }
 
 int verb_cancel(int argc, char **argv) {
-        _cleanup_(job_list_done) JobList jobs = {};
-        const JobEntry *job = NULL;
-        int k = call_with_job("CancelJob", argv[1], "");
+        _cleanup_(job_list_done) JobList before = {}, after = {};
+        const JobEntry *job;
+        int k;
 
-        if (k == EXIT_DONE)
-                k = find_job(argv[1], &jobs, &job);
-        return k == EXIT_DONE ? print_canceled(argv[1], job) : k;
+        k = find_job(argv[1], &before, &job);
+        if (k != EXIT_DONE)
+                return k;
+        if (job && (streq(job->state, "canceled") || streq(job->state, "rolled-back")))
+                return print_canceled(argv[1], job);
+
+        k = call_with_job("CancelJob", argv[1], "");
+        if (k != EXIT_DONE)
+                return k;
+
+        k = find_job(argv[1], &after, &job);
+        if (k != EXIT_DONE)
+                return k;
+        return print_canceled(argv[1], job);
 }
 
 /* With --no-block: the job continues in the background. */
@@ -93,6 +104,8 @@ int verb_rollback(int argc, char **argv) {
         uint64_t since = now_real();
         int k = find_job(argv[1], &jobs, &job);
 
+        if (k == EXIT_DONE && job && streq(job->state, "rolled-back"))
+                return print_canceled(argv[1], job);
         if (k == EXIT_DONE && job) {
                 nodes = strv_join(job->nodes, ", ");
                 what = format("%s will be removed from the etcd cluster again, and every host gets back the files that "

@@ -32,6 +32,27 @@ static void print_causes(const ClusterStatus *cluster) {
         }
 }
 
+static void print_first_expiry(const ClusterStatus *cluster) {
+        _cleanup_free_ char *date = NULL;
+        const char *name = NULL;
+        int64_t first = INT64_MAX;
+
+        FOREACH_ITEM (row, cluster, members) {
+                int64_t expires = row->answers && row->figures ? row->figures->certificate_expires_usec : 0;
+
+                if (expires > 0 && expires < first) {
+                        first = expires;
+                        name = row->name ?: "?";
+                }
+        }
+        if (!name)
+                return;
+
+        date = time_to_string((uint64_t) first, "%F");
+        printf("The first server certificate expires on %s, in %lld days (%s).\n", date ?: "?",
+               (long long) ((first - (int64_t) now_real()) / (int64_t) (86400 * USEC_PER_SEC)), SHORT(name));
+}
+
 static int64_t spare_voters(const ClusterStatus *cluster) {
         return (int64_t) cluster->working_voters - cluster->quorum;
 }
@@ -58,6 +79,8 @@ static void print_cluster_summary(const ClusterStatus *cluster) {
         if (cluster->lost)
                 puts("it is LOST; nothing can be written. Start the members that do not answer. If they are "
                      "permanently lost, see \"dhetcd rescue\".");
+        else if (cluster->login_refused)
+                puts("etcd refuses the login of this host's root client; see \"dhetcd doctor\".");
         else if (streq(cluster->list, "none"))
                 puts("no endpoint returns the member list. Start etcd on the members (systemctl start dh-etcd), and "
                      "check the endpoints of the root client.");
@@ -108,6 +131,7 @@ int cluster_print(const ClusterStatus *cluster) {
         k = table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
         print_causes(cluster);
+        print_first_expiry(cluster);
         print_cluster_summary(cluster);
         return k;
 }

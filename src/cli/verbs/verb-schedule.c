@@ -252,7 +252,7 @@ int verb_unschedule(int argc, char **argv) {
         k = client_open(&bus);
         if (k == EXIT_DONE)
                 k = schedules_read(bus, &schedules, NULL);
-        if (k == EXIT_DONE)
+        if (k == EXIT_DONE && (schedule_list_find(&schedules, argv[1]) || address_check(argv[1]) < 0))
                 k = unschedule(bus, argv[1]);
         if (k != EXIT_DONE || args.json != JSON_OFF)
                 return k == EXIT_DONE ? print_json_string("node", argv[1]) : k;
@@ -260,7 +260,8 @@ int verb_unschedule(int argc, char **argv) {
         if (entry)
                 nodes = strv_join(entry->schedule.nodes, ", ");
         if (!args.quiet)
-                printf("%s: no longer scheduled.\n", nodes ?: argv[1]);
+                printf("%s: %s.\n", nodes ?: argv[1],
+                       entry ? "no longer scheduled" : "not scheduled; nothing was changed");
         return EXIT_DONE;
 }
 

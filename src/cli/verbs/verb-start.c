@@ -9,6 +9,7 @@
 #include "cli/v0.h"
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
+#include "protocol/probe.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
 
@@ -70,6 +71,45 @@ static int ask_and_start(const char *kind, const char *what, char **nodes) {
         return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
 }
 
+/* Returns the ID of the job of this host that removed the node, if a quorum confirms that it is still no member. Any
+ * other address that is no member may be a typo. Caller frees. */
+static char *find_earlier_removal(const JobKind *kind, const char *node) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
+        _cleanup_(job_list_done) JobList jobs = {};
+        const char *id = NULL;
+
+        if (client_connect(&bus) < 0 || client_list_jobs(bus, &jobs, NULL) != EXIT_DONE)
+                return NULL;
+
+        FOREACH_ITEM (job, &jobs, items)
+                if (streq(job->state, "succeeded") && strv_contains(job->nodes, node))
+                        id = streq(job->kind, kind->name) ? job->job : NULL;
+        if (!id)
+                return NULL;
+
+        password_agent_open();
+        if (client_ask_record(bus, "Probe", NULL, cluster_answer_type(), &answer, NULL) != EXIT_DONE ||
+            !streq(answer.cluster->list, "quorum"))
+                return NULL;
+
+        FOREACH_ITEM (member, answer.cluster, members)
+                if (streq(member->address, node))
+                        return NULL;
+        return strdup(id);
+}
+
+static int print_earlier_removal(char *job, const char *node) {
+        if (args.json != JSON_OFF)
+                return verb_show(2, (char *[]){ (char *) "show", job, NULL });
+
+        if (!args.block)
+                puts(job);
+        else if (!args.quiet)
+                printf("%s was already removed by job %s; nothing was changed.\n", node, job);
+        return EXIT_DONE;
+}
+
 int verb_start(int argc, char **argv) {
         const JobKind *kind = job_kind_from_string(argv[0]);
         char **nodes = argv + 1;
@@ -92,6 +132,12 @@ int verb_start(int argc, char **argv) {
         if (job_find_option(kind, "old")) {
                 args.old = *nodes++;
                 request_set("old", json_string(args.old));
+        }
+        if (kind->removes && !kind->adds) {
+                _cleanup_free_ char *job = find_earlier_removal(kind, argv[1]);
+
+                if (job)
+                        return print_earlier_removal(job, argv[1]);
         }
         if (kind->removes) {
                 _cleanup_free_ char *what = format("%s will be permanently removed from the etcd cluster. Its etcd is "

@@ -333,9 +333,6 @@ static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, ch
         if (h->address && !learns && !strv_contains(node->addresses, h->address))
                 return fail(reterr, -EINVAL, "%s is node %u, which has %s and not %s", h->name, node->number,
                             node->addresses ? *node->addresses : SHORT(node->route), h->address);
-        if (node->etcd && !learns)
-                return fail(reterr, -EINVAL, "%s is already listed, as etcd node %u", h->address ?: h->name,
-                            node->number);
         if (learns) {
                 r = set_value(c, node->number, "INSTALLER_ROUTE", h->address, reterr);
                 if (r < 0)
@@ -436,12 +433,8 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
         if (!node && unknown)
                 return fail(reterr, -EINVAL, "no node is known as %s. If node %u is meant, use its name: %s",
                             SHORT(host), unknown->number, unknown->unresolved);
-        if (!node)
-                return fail(reterr, -EINVAL, "%s is not one of its nodes", SHORT(host));
-        if (!node->etcd && !removal->all_roles)
-                return fail(reterr, -EINVAL,
-                            "%s is node %u, which is not an etcd node; --all-roles removes it entirely", SHORT(host),
-                            node->number);
+        if (!node || (!node->etcd && !removal->all_roles))
+                return 0;
 
         if (node->other_roles && !removal->all_roles)
                 return set_value(c, node->number, "ROLE_ETCD", "false", reterr);

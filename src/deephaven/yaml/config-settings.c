@@ -167,6 +167,71 @@ int config_settings_read(const char *text, size_t size, const char *hostname, js
         return 0;
 }
 
+/* ---- a member's own directories and URLs ---- */
+
+int config_own_settings_read(const char *text, size_t size, json_t **ret) {
+        _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
+        _cleanup_json_ json_t *own = json_object();
+        Identity identity;
+        const char *key;
+        json_t *value;
+        int r;
+
+        r = yaml_document_parse(text, size, &d, NULL);
+        if (r < 0)
+                return r;
+
+        identity_read(d->value, NULL, &identity);
+        if (!identity.words[1])
+                return -EADDRNOTAVAIL;
+
+        json_object_foreach (d->value, key, value) {
+                _cleanup_free_ char *general = NULL;
+
+                if (!is_etcd_key(key) || !has_text(d->value, key) || json_string_length(value) > SUMMARY_VALUE_MAX)
+                        continue;
+                if (!ends_with(key, "-urls") && !streq(key, "data-dir") && !streq(key, "wal-dir"))
+                        continue;
+
+                general = replace_word(json_string_value(value), identity.address, "${address}");
+                if (json_object_set_new(own, key, json_string(general)) < 0)
+                        return -ENOMEM;
+        }
+        *ret = TAKE_PTR(own);
+        return 0;
+}
+
+static bool fits_every_host(const char *url, bool ipv6) {
+        const char *const hosts[] = { ipv6 ? "://[${address}]:" : "://${address}:",
+                                      "://127.0.0.1:",
+                                      "://localhost:",
+                                      "://0.0.0.0:",
+                                      "://[::1]:",
+                                      "://[::]:" };
+
+        for (size_t i = 0; i < ELEMENTSOF(hosts); i++)
+                if (strstr(url, hosts[i]))
+                        return true;
+        return false;
+}
+
+char *config_listen_urls_for(const char *key, const char *urls, const char *address) {
+        _cleanup_free_ char *copy = strdup(urls);
+
+        if (!copy || !is_etcd_key(key) || !starts_with(key, "listen-"))
+                return NULL;
+
+        for (char *rest = copy; rest;)
+                if (!fits_every_host(strsep(&rest, ","), strchr(address, ':')))
+                        return NULL;
+
+        /* A new node is announced at the vendor's ports, whichever the members have. */
+        if ((streq(key, "listen-peer-urls") && !strstr(urls, ":2380")) ||
+            (streq(key, "listen-client-urls") && !strstr(urls, ":2379")))
+                return NULL;
+        return replace_word(urls, "${address}", address);
+}
+
 /* ---- writing ---- */
 
 /* A TLS section with the node's own certificates and the members' other keys. */

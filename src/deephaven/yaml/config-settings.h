@@ -29,3 +29,10 @@ bool config_setting_is_trust(const char *key);
 /* The settings as { KEY: TEXT }, to be compared between hosts and shown: without those that have etcd's default value,
  * and without passwords. The caller has replaced the paths of files by their digests. */
 int config_settings_summarize(const json_t *settings, json_t **ret) _must_check_;
+
+/* Reads the member's own directories and URLs as { KEY: TEXT }, with a placeholder for its address. */
+int config_own_settings_read(const char *text, size_t size, json_t **ret) _must_check_;
+
+/* Returns such a text for the node at this address. Returns NULL unless the key says where etcd listens, and every host
+ * could listen there. Caller frees. */
+char *config_listen_urls_for(const char *key, const char *urls, const char *address);

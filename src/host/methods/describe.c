@@ -30,6 +30,7 @@
 #include "disk/set-aside.h"
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
+#include "host/outline.h"
 #include "host/settings.h"
 #include "systemd/stopped-member.h"
 #include "systemd/unit-dependents.h"
@@ -479,6 +480,7 @@ int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         add_identity(ret);
         ret->addresses = pool_texts(&ret->pool, addresses);
         add_scripts(ret);
+        ret->outline = pool_take_json(&ret->pool, host_outline());
         ret->cluster_id = cluster_id(&ret->pool);
         add_config(ret, &unit);
         (void) (set_aside_find(ret) < 0);

@@ -11,6 +11,7 @@
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "host/member.h"
+#include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
@@ -41,11 +42,13 @@ static char *find_unreadable(const Call *c) {
         return list ? strv_join(list, "; ") : NULL;
 }
 
-static int explain_failure(const Call *c, int error, const char *why, char **reterr) {
-        _cleanup_free_ char *unreadable = find_unreadable(c);
+static int explain_failure(const Call *c, uint64_t begun, int error, const char *why, char **reterr) {
+        _cleanup_free_ char *unreadable = find_unreadable(c), *of_etcd = join_failure_text(begun);
 
         if (unreadable)
                 return fail(reterr, error, "%s; %s", unreadable, error_text(why, error));
+        if (of_etcd)
+                return fail(reterr, error, "%s. %s", error_text(why, error), of_etcd);
         return fail(reterr, error, "%s", error_text(why, error));
 }
 
@@ -94,13 +97,14 @@ static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
         _cleanup_free_ char *why = NULL;
+        uint64_t begun = now_real();
         int r;
 
         r = run_with_restart(c, &script, watch, &why);
         if (r >= 0)
                 return check_readable(c, reterr);
         if (!transfer_goes_on(watch))
-                return explain_failure(c, r, why, reterr);
+                return explain_failure(c, begun, r, why, reterr);
 
         call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE,
                    "The vendor's script has stopped waiting for etcd, which is still receiving its data. The job keeps "

@@ -6,29 +6,33 @@
 
 #include "basic/error.h"
 #include "basic/string-util.h"
+#include "dialog.h"
 #include "systemd/journal.h"
 
 #define READ_ONLY "Read-only file system"
 #define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"
 #define DROP_IN_FOLDER "/etc/dhetcd/dhetcd.conf.d"
+#define IN_SETTINGS "to the section [scripts] of /etc/dhetcd/dhetcd.conf on every node"
 #define LINES_MAX 50U
 #define LATE_LINES_ROUNDS 10U /* of 50 ms: the journal may get the last lines after systemd has seen the end */
 
-/* Returns the last line in which the script complains of a read-only file system, or NULL. Caller frees. */
-static char *find_complaint(const char *unit) {
+/* Returns the script's last lines, or NULL. */
+static char **read_last_lines(const char *unit) {
         for (unsigned round = 0; round < LATE_LINES_ROUNDS; round++) {
-                _cleanup_strv_ char **lines = NULL;
+                char **lines = NULL;
                 size_t earlier;
 
                 (void) nanosleep(&(struct timespec){ .tv_nsec = 50000000 }, NULL);
-                if (journal_read_output(unit, LINES_MAX, &lines, &earlier) < 0 || !lines)
-                        continue;
-
-                for (size_t i = strv_length(lines); i > 0; i--)
-                        if (strstr(lines[i - 1], READ_ONLY))
-                                return strdup(lines[i - 1]);
-                return NULL;
+                if (journal_read_output(unit, LINES_MAX, &lines, &earlier) >= 0 && lines)
+                        return lines;
         }
+        return NULL;
+}
+
+static const char *last_line_with(char *const *lines, const char *words) {
+        for (size_t i = strv_length(lines); i > 0; i--)
+                if (strstr(lines[i - 1], words))
+                        return lines[i - 1];
         return NULL;
 }
 
@@ -77,13 +81,10 @@ static char *advise_on_home(const Config *config, const char *line, const char *
                       path, is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed);
 }
 
-/* Returns a sentence with the setting that lets the script write, or NULL if that is not the cause. Caller frees. */
-static char *advise_on_paths(const Config *config, const char *unit) {
-        _cleanup_free_ char *line = find_complaint(unit), *path = NULL, *allowed = NULL;
+/* Returns a sentence with the setting that lets the script write. Caller frees. */
+static char *advise_on_paths(const Config *config, const char *line) {
+        _cleanup_free_ char *path = NULL, *allowed = NULL;
         const char *present = config->script_write_paths ?: "";
-
-        if (!line)
-                return NULL;
 
         path = last_path(line);
         allowed = path ? path_to_allow(path) : NULL;
@@ -101,6 +102,26 @@ static char *advise_on_paths(const Config *config, const char *unit) {
                       path, present, *present ? " " : "", allowed);
 }
 
+/* Returns a sentence with the way out, or NULL if the cause is unknown. Caller frees. */
+static char *advise_on_output(const Config *config, const char *unit, const char *result) {
+        _cleanup_strv_ char **lines = read_last_lines(unit);
+        const char *complaint = last_line_with(lines, READ_ONLY);
+
+        if (complaint)
+                return advise_on_paths(config, complaint);
+        if (last_line_with(lines, DIALOG_UNANSWERED))
+                return strdup("It asked a question, which that output shows. Add the line \"Answer=QUESTION => "
+                              "ANSWER\" " IN_SETTINGS);
+        if (last_line_with(lines, "command not found") || last_line_with(lines, "unbound variable") ||
+            last_line_with(lines, "not set"))
+                return strdup("If it needs a variable or a PATH that root's login does not give it, add the line "
+                              "\"Environment=NAME=VALUE\" " IN_SETTINGS);
+        if (streq(result, "timeout"))
+                return strdup("If it needs more time, raise StepTimeoutSec= in the section [job] of "
+                              "/etc/dhetcd/dhetcd.conf on the job's host");
+        return NULL;
+}
+
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
                            const char *result, int status, char **reterr) {
         _cleanup_free_ char *advice = NULL;
@@ -112,7 +133,7 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
                             "host, see: journalctl -u 'dhetcd-exec-*'",
                             script, result);
 
-        advice = advise_on_paths(config, unit);
+        advice = advise_on_output(config, unit, result);
         return fail(reterr, -EREMOTEIO,
                     "the vendor's script \"%s\" failed (%s, status %d). Its output: journalctl DHETCD_JOB=%s%s%s",
                     script, result, status, c->job, advice ? ". " : "", advice ?: "");

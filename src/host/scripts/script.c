@@ -10,14 +10,16 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "data-folders.h"
+#include "deephaven/login-environment.h"
 #include "deephaven/package.h"
 #include "deephaven/vendor-scripts.h"
+#include "dialog.h"
 #include "disk/roots.h"
 #include "elsewhere.h"
 #include "protocol/method-files.h"
 #include "script-failure.h"
-#include "systemd/unit-failure.h"
 #include "systemd/transient-unit.h"
+#include "systemd/unit-failure.h"
 #include "systemd/unit-state.h"
 #include "txn/snapshot.h"
 
@@ -39,14 +41,28 @@ static char *data_root_device(void) {
 }
 
 int script_exec(const char *live_device, char *const *argv) {
-        _cleanup_free_ char *device = data_root_device();
+        _cleanup_free_ char *device = data_root_device(), *why = NULL;
+        _cleanup_(config_freep) Config *config = NULL;
+        int r;
 
         if (!device || streq(device, live_device))
                 return SCRIPT_EXIT_NAMESPACE;
+
+        r = config_load(NULL, &config, NULL, &why);
+        if (r < 0) {
+                fprintf(stderr, "%s\n", error_text(why, r));
+                return EXIT_EXEC;
+        }
+
         data_folders_make();
-        execv(argv[0], argv);
-        fprintf(stderr, "%s cannot be run: %m\n", argv[0]);
-        return EXIT_EXEC;
+        login_environment_apply(config);
+
+        r = dialog_run(argv, config->script_answers);
+        if (r < 0) {
+                fprintf(stderr, "%s cannot be run: %s\n", argv[0], strerror(-r));
+                return EXIT_EXEC;
+        }
+        return r;
 }
 
 /* ---- the unit ---- */
@@ -115,7 +131,8 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .start_timeout = call_timeout(c),
                 .working_directory = WORKING_DIRECTORY,
                 /* The environment is that of an operator's root shell, after "source dh_users". */
-                .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", folders, NULL },
+                .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", "TERM=vt220",
+                                                      folders, NULL },
                 .writable = around->writable,
                 .binds = binds,
                 .emptied = DH_ETCD_DATA_ROOT,

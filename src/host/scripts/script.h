@@ -21,5 +21,5 @@ int script_run(const Call *c, const Script *s, char **reterr) _must_check_;
 
 /* "dhetcd-host exec", the main process of a script's unit. Where one mount is denied, systemd 239 silently starts a
  * unit without any. So the script is executed only if etcd's data, on the file system `live_device`, is hidden.
- * Returns an exit status if it is not executed. */
+ * Returns an exit status. */
 int script_exec(const char *live_device, char *const *argv);

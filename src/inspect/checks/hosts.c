@@ -6,6 +6,7 @@
 
 #include "subjects.h"
 
+#define ROOT_CLIENT_FILES 3U /* endpoints, user, password */
 #define CLOCK_AHEAD_MAX ((int64_t) (60 * USEC_PER_SEC))
 #define CLOCK_BEHIND_MAX ((int64_t) (10 * USEC_PER_SEC)) /* etcd tolerates this at its start */
 
@@ -82,20 +83,30 @@ void check_clock(Examiner *e, const ViewHost *h) {
 }
 
 void check_root_client(Examiner *e, const ViewHost *h) {
-        const char *file = h->facts.root_client_lacks ? h->facts.root_client_lacks[0] : NULL;
+        const char *file = h->facts.root_client_lacks ? h->facts.root_client_lacks[0] : NULL, *source = NULL;
         const ViewMember *m = view_member_at(e->view, h->address);
         Finding *f;
 
         if (!file || !(h->this_host || (m && !member_never_started(m))))
-                return; /* the vendor does not put it on every host */
+                return;
+
+        /* The vendor gives query nodes no root client, and only the host that asks etcd needs one. */
+        if (!h->this_host && strv_length(h->facts.root_client_lacks) == ROOT_CLIENT_FILES)
+                return;
 
         f = finding_add(e, h->address, NULL, "%s/%s does not exist", DH_ROOT_CLIENT_DIR, file);
-        if (h->facts.package_digest)
+        /* The packager would unpack no root client on a query node. */
+        FOREACH_VIEW_HOST (other, e->view)
+                if (host_facts_known(&other->facts) && strv_length(other->facts.root_client_lacks) == 0)
+                        source = other->address;
+
+        if (h->facts.package_digest && !(source && strv_length(h->facts.root_client_lacks) == ROOT_CLIENT_FILES))
                 finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
                                 DH_CONFIG_PACKAGER);
         else
-                finding_command(f, h->address, "scp -rp root@MEMBER:%s %s/ # or run dhetcd on a member instead",
-                                DH_ROOT_CLIENT_DIR, DH_CLIENT_DIR);
+                finding_command(f, h->address,
+                                "ssh root@%s tar -C %s -c root | tar -C %s -xp # or run dhetcd on that host instead",
+                                source ?: "MEMBER", DH_CLIENT_DIR, DH_CLIENT_DIR);
 }
 
 /* ---- DH_ADMIN_USER ---- */

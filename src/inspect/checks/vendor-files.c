@@ -90,8 +90,7 @@ static bool is_member(const View *v, const CnfEtcdNode *node) {
         return false;
 }
 
-/* Returns "dhetcd cnf VERB …; ", or "" without addresses. The edit may have been made already, with only the
- * installer's run missing: it is refused then, and the next command must run all the same. */
+/* Returns "dhetcd cnf VERB …; ", or "" without addresses. */
 static char *edit_command(const char *verb, const char *dir, char *const *addresses) {
         _cleanup_free_ char *list = strv_join(addresses, " ");
 

@@ -4,6 +4,7 @@ kind_sources += files(
   'add-learner.c',
   'learner.c',
   'plan.c',
+  'preflight-network.c',
   'preflight-roster.c',
   'preflight-wait.c',
   'preflight.c',

@@ -9,7 +9,9 @@
 #include "basic/error.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
+#include "engine/outline.h"
 #include "engine/window.h"
+#include "preflight-network.h"
 #include "shared-settings.h"
 
 /* An even number is allowed, and said plainly. */
@@ -61,6 +63,11 @@ int preflight_check_hosts(Work *w, Examined *x, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = preflight_check_network(w, reterr);
+        if (r < 0)
+                return r;
+
+        outline_announce(w);
         return settings_announce(w, reterr);
 }
 

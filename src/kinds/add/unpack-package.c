@@ -15,6 +15,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
+#include "engine/outline.h"
 #include "engine/steps/finish.h"
 #include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
@@ -35,7 +36,7 @@ static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, char **
 
         values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state",
                            "existing");
-        if (!number || !values)
+        if (!number || !values || outline_add_urls(w, h, values) < 0)
                 return -ENOMEM;
 
         const UnpackRequest request = {

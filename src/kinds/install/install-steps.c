@@ -230,7 +230,7 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
                                         .user = i->user,
                                         .uid = i->uid,
                                         .dir = i->dir,
-                                        .argv = (const char *const[]){ i->java, "-jar", i->jar, NULL },
+                                        .argv = (const char *const[]){ "java", "-jar", i->jar, NULL },
                                         .deadline = deadline },
                             &output, reterr);
 

@@ -153,14 +153,14 @@ class Doctor(DoctorCase):
         self.assertIn("daemon", found["admin-user-differs"]["evidence"])
 
     def test_c_root_client(self):
-        for host, ids in (("dh2", {"root-client-missing"}), ("dh1", {"root-client-missing"})):
+        for host, ids in (("dh2", set()), ("dh1", {"root-client-missing"})):  # a query node has none
             self.lab.exec(host, ["mv", f"{CLIENT}/root", "/root/client"])
             try:
                 found = self.examine()
             finally:
                 self.lab.exec(host, ["mv", "/root/client", f"{CLIENT}/root"])
             self.assertEqual(set(found), ids)
-            self.assertIn("unpackage-client", found["root-client-missing"]["command"])
+        self.assertIn(f"ssh root@{address(2)} tar", found["root-client-missing"]["command"])
 
     def test_c_host_silent(self):
         with self.file("dh2", "/root/.ssh/authorized_keys", None):
@@ -250,7 +250,7 @@ class Doctor(DoctorCase):
                                   "journalctl --vacuum-size=1"])
             self.start_wrongly(initial_cluster=listed)  # rightly, and nobody promotes it
             self.wait("the learner answers", lambda: "learner-left" in self.examine(), 30)
-            found = self.wrong("learner-left", "root-client-missing", host=address(3))  # nor did it get its client
+            found = self.wrong("learner-left", host=address(3))
             self.assertIn(f"member promote {member}", found["learner-left"]["command"])
         finally:
             self.lab.etcdctl("dh1", "member", "remove", member)

@@ -80,14 +80,12 @@ class Install(InstallerCase):
                  "twice": cnf(1, generated=False) + "DH_NODE_1_NAME=dh3\n",
                  "does not end": cnf(1, generated=False) + 'X="a\n', "no node": "# empty\n", "NUL": cnf(1) + "\0"}
         at = f"--file={CNF}"
-        cases = [(cnf(1), ("add", at, address(1)), REFUSED, "already"),
-                 (cnf(1), ("add", at, address(2), address(2)), REFUSED, "twice"),
+        cases = [(cnf(1), ("add", at, address(2), address(2)), REFUSED, "twice"),
                  (cnf(1), ("add", at, "a b"), REFUSED, "neither"),
                  (cnf(1), ("add", at, "--role=ETCD=false", address(2)), USAGE, "ETCD"),
                  (cnf(1), ("add", at, "--role=x y", address(2)), USAGE, "not a valid role"),
                  (cnf(1).replace("_NAME=dh1", f"_ADDRESS={address(1)}"), ("add", at, "--host-key=FQDN", address(2)),
                   REFUSED, "DH_NODE_n_ADDRESS"),
-                 (cnf(1), ("remove", at, address(2)), REFUSED, "not one of its nodes"),
                  (cnf(1), ("remove", at, "dh1"), REFUSED, "no node"), (cnf(1), ("remove", at), USAGE, "Usage"),
                  (cnf(1), ("add", at, f"--installer-dir={DIR}", address(2)), USAGE, "exclude"),
                  (cnf(1), ("add", at + ".not", address(2)), REFUSED, "does not exist"),

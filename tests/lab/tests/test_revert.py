@@ -76,8 +76,8 @@ class Revert:
         self.assert_as_before()
         print(f"\n3 → 1, rolled back: {writer.check(expect_writes=20)}")
         again = self.dhetcd("rollback", "--yes", job)
-        self.assertEqual(again.returncode, REFUSED)
-        self.assertIn("there is nothing to roll back", again.stderr)
+        self.assertEqual(again.returncode, SUCCEEDED)
+        self.assertIn("is rolled-back", again.stdout)
 
     # What somebody has changed since keeps their change, and is reported.
     def test_forced(self):

@@ -83,7 +83,7 @@ class Schedule(LabCase):
                 done = self.lab.exec("dh1", ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager",
                                              "Schedule", "asa{sv}tss", "1", address(2), "0", "0", on, ""], check=False)
                 self.assertNotEqual(done.returncode, 0)
-        self.assertEqual(self.dhetcd("unschedule", address(2)).returncode, REFUSED)
+        self.assertIn("not scheduled; nothing was changed", self.dhetcd("unschedule", address(2)).stdout)
         self.assert_no_schedule()
         self.assert_unchanged(self.before, self.list_before)
 

@@ -393,8 +393,8 @@ class See(LabCase):
             other.close()
             self.lab.fix("dh1", "config_generator")
         self.assertEqual(self.job(job)["state"], "rolled-back")
-        _, said = self.look("cancel", job, expect=REFUSED)  # it has ended
-        self.assertIn("dhetcd: ", said)
+        said, _ = self.look("cancel", job)  # nothing is left to do
+        self.assertIn("is rolled-back", said)
 
     def test_f_follow(self):
         job = self.look("--no-block", "add", address(3))[0].strip()
@@ -543,7 +543,7 @@ class See(LabCase):
         self.assertIn("svg", names)
         self.assertEqual([t for t in page.tags if t[0] in ("script", "img", "link", "iframe") or "src" in t[1] or
                           "href" in t[1]], [])
-        for word in ("preflight", "unlock", address(1), address(3), "succeeded", "raft lag", "Requested byroot", self.newest(),
+        for word in ("preflight", "unlock", address(1), address(3), "succeeded", "fault tolerance", "Requested byroot", self.newest(),
                      f"etcd-1 on dh1 ({address(1)})", f"Files on dh3 ({address(3)})", "+initial-cluster: "):
             self.assertIn(word, text)
         for legend in ("step done", "journal line of a host", "entries by which the new node lags"):

@@ -52,6 +52,34 @@
     groups: dhetcd-ssh
     append: true
   when: dhetcd_ssh_user not in ['root', 'dhetcd-ssh']
+  register: dhetcd_group
+
+# dbus-daemon 1.12 remembers the groups of a user.
+- name: The bus knows the new member of the group  # noqa: no-handler
+  ansible.builtin.systemd:
+    name: dbus
+    state: reloaded
+  when: dhetcd_group is changed
+
+- name: The version of polkit is known
+  ansible.builtin.command: pkaction --version
+  register: dhetcd_polkit
+  changed_when: false
+  failed_when: false
+
+- name: The rights for polkit 0.105, which reads no rules, are read
+  ansible.builtin.slurp:
+    src: /usr/share/dhetcd/60-dhetcd.pkla
+  register: dhetcd_pkla
+  when: "'0.105' in dhetcd_polkit.stdout | default('')"
+
+- name: Who may do what with polkit 0.105
+  ansible.builtin.copy:
+    content: "{{ dhetcd_pkla.content | b64decode
+      | regex_replace('(?m)unix-group:dhetcd$', 'unix-group:' ~ (dhetcd_operators or 'dhetcd')) }}"
+    dest: /etc/polkit-1/localauthority/50-local.d/60-dhetcd.pkla
+    mode: "0644"
+  when: dhetcd_pkla.content is defined
 
 # The package's own rules, with another name than its group.
 - name: The rules of polkit are read

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "outline.h"
+
+#include <syslog.h>
+
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "deephaven/yaml/config-settings.h"
+#include "report.h"
+
+#define LIST_SIZE_MAX 1500U
+
+/* Returns the entries in which all members agree; NULL if that is unknown. */
+static json_t *common_outline(Work *w) {
+        _cleanup_json_ json_t *common = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const char *key;
+                json_t *value;
+                void *next;
+
+                if (h->joins > 0)
+                        continue;
+                if (!json_is_object(h->facts.outline))
+                        return NULL;
+
+                common = common ?: json_deep_copy(h->facts.outline);
+                json_object_foreach_safe(common, next, key, value) {
+                        if (!json_is_string(value) || !json_equal(value, json_object_get(h->facts.outline, key)))
+                                (void) json_object_del(common, key);
+                }
+        }
+        return TAKE_PTR(common);
+}
+
+static bool is_drop_in(const char *key) {
+        return path_is_below(key, "/etc/systemd") && streq(strrchr(key, '.'), ".conf");
+}
+
+/* ---- before the addition ---- */
+
+/* Returns NULL if the node gets the entry, or only the generator's output will tell. */
+static const char *why_not_given(const char *key, const char *value, const Host *node) {
+        _cleanup_free_ char *urls = config_listen_urls_for(key, value, node->address);
+
+        if (streq(key, "wal-dir"))
+                return "a rollback, a rescue and a restore move only the data directory";
+        if (streq(key, "data-dir") && !path_is_below(value, DH_ETCD_DATA_PARENT))
+                return "the vendor's scripts choose and create that directory";
+        if (strncmp(key, "listen-", strlen("listen-")) == 0 && !urls)
+                return "it may not fit another host";
+        if (streq(key, "advertise-client-urls") && (strchr(value, ',') || !strstr(value, "${address}")))
+                return "it may not fit another host";
+        if (is_drop_in(key) && !json_object_get(node->facts.outline, key))
+                return "a unit's files may name disks and programs of their own host";
+        return NULL;
+}
+
+void outline_announce(Work *w) {
+        _cleanup_json_ json_t *common = common_outline(w);
+        const char *key;
+        json_t *value;
+
+        json_object_foreach (common, key, value)
+                FOREACH_HOST (node, w, HOSTS_NEW) {
+                        const char *text = json_string_value(value), *why = why_not_given(key, text, node);
+
+                        if (!why)
+                                continue;
+
+                        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                                   "All members have %s%s%s. It is not copied to the new nodes, because %s.",
+                                   SHORT(key), *text ? " " : "", SHORT(text), why);
+                        break;
+                }
+}
+
+int outline_add_urls(Work *w, const Host *node, json_t *values) {
+        _cleanup_json_ json_t *common = common_outline(w);
+        const char *key;
+        json_t *value;
+
+        json_object_foreach (common, key, value) {
+                _cleanup_free_ char *urls = config_listen_urls_for(key, json_string_value(value), node->address);
+
+                if (urls && json_object_set_new(values, key, json_string(urls)) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+/* ---- after it ---- */
+
+/* A folder stands for its files. The vendor gives the root client to some hosts only. */
+static char *list_entries(char **keys) {
+        _cleanup_strv_ char **shown = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        strv_sort(keys);
+        STRV_FOREACH (key, keys)
+                if (!strv_covers(shown, *key) &&
+                    !(path_is_below(*key, DH_ROOT_CLIENT_DIR) && strv_contains(keys, DH_ROOT_CLIENT_DIR)) &&
+                    strv_append(&shown, *key) < 0)
+                        return NULL;
+        if (!shown)
+                return NULL;
+
+        list = strv_join(shown, ", ");
+        return list ? text_limit(list, LIST_SIZE_MAX, /* printable= */ true) : NULL;
+}
+
+/* Members collect copies such as endpoints.bak. Files that their settings name are passed on with the settings. */
+static bool is_worth_having(const char *key) {
+        return *key != '/' || is_drop_in(key) || (path_is_below(key, DH_CLIENT_DIR) && !strchr(key, '.'));
+}
+
+char *outline_list_missing(Work *w) {
+        _cleanup_json_ json_t *common = common_outline(w);
+        _cleanup_strv_ char **keys = NULL;
+        const char *key;
+        json_t *value;
+
+        FOREACH_HOST (node, w, HOSTS_NEW)
+                json_object_foreach (common, key, value)
+                        if (node->facts.has_config && node->facts.outline && is_worth_having(key) &&
+                            !json_equal(value, json_object_get(node->facts.outline, key)) &&
+                            strv_append(&keys, key) < 0)
+                                return NULL;
+        return list_entries(keys);
+}
+
+static bool a_member_may_have(Work *w, const char *key) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (h->joins == 0 && (!h->facts.outline || json_object_get(h->facts.outline, key)))
+                        return true;
+        return false;
+}
+
+char *outline_list_extra(Work *w) {
+        _cleanup_strv_ char **keys = NULL;
+        const char *key;
+        json_t *value;
+
+        FOREACH_HOST (node, w, HOSTS_NEW)
+                json_object_foreach ((json_t *) node->facts.outline, key, value)
+                        if (!path_is_below(key, "/etc/systemd") && !strstr(key, DH_ETCD_LATEST "/shared.") &&
+                            !a_member_may_have(w, key) && strv_append(&keys, key) < 0)
+                                return NULL;
+        return list_entries(keys);
+}

@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "dialog.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <termios.h>
+
+#include "basic/config-lists.h"
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+
+#define EXIT_EXEC 203 /* as in systemd.exec(5) */
+#define TICK_MSEC 100
+#define PROMPT_USEC (5 * USEC_PER_SEC) /* after this time, a line that looks like a prompt counts as one */
+#define UNANSWERED_MAX 20U
+#define REPEATS_MAX 20U /* of one answer in a row */
+#define ANSWER_SIZE_MAX 4096U
+#define FROM_FILE "file:"
+
+typedef struct Dialog {
+        char *const *answers;
+        pid_t pid;
+        int output, signals;
+        int keyboard, terminal; /* the two ends of the pseudo terminal */
+        char terminal_path[64];
+
+        char line[512]; /* the last one with any text, since the last reply */
+        size_t used;
+        bool line_ended;
+        uint64_t printed; /* when; CLOCK_BOOTTIME */
+
+        const char *last_answer;
+        unsigned repeats, unanswered;
+} Dialog;
+
+static void dialog_done(Dialog *d) {
+        closep(&d->output);
+        closep(&d->signals);
+        closep(&d->keyboard);
+        closep(&d->terminal);
+}
+
+/* ---- the script's output ---- */
+
+static void note_character(Dialog *d, char c) {
+        if (c == '\n' || c == '\r') {
+                d->line_ended = true;
+                return;
+        }
+        if (d->line_ended || d->used + 1 == sizeof(d->line))
+                d->used = 0;
+        d->line_ended = false;
+        d->line[d->used++] = c;
+        d->line[d->used] = '\0';
+}
+
+static ssize_t copy_output(Dialog *d, int fd) {
+        char data[65536]; /* all that a pipe holds */
+        ssize_t n = read(fd, data, sizeof(data));
+
+        if (n <= 0)
+                return n;
+
+        (void) (write_all(STDOUT_FILENO, data, (size_t) n) < 0);
+        for (ssize_t i = 0; i < n; i++)
+                note_character(d, data[i]);
+        d->printed = now_boot();
+        return n;
+}
+
+/* ---- its questions ---- */
+
+/* A terminal admits one reader at a time. While a process waits in read(2), even a read of no bytes would block. */
+static bool terminal_is_read(const Dialog *d) {
+        char nothing;
+
+        return read(d->terminal, &nothing, 0) < 0 && errno == EAGAIN;
+}
+
+/* A program that waits in poll(2), or behind sudo's own terminal, shows only by its prompt. */
+static bool shows_prompt(const Dialog *d) {
+        size_t n = d->used;
+
+        while (n > 0 && d->line[n - 1] == ' ')
+                n--;
+        if (n == 0 || d->line_ended)
+                return false;
+        if (answers_find(d->answers, d->line))
+                return true;
+        return strchr("?:])>", d->line[n - 1]) && now_boot() >= d->printed + PROMPT_USEC;
+}
+
+/* The last reply may not have been read yet. */
+static bool is_asking(const Dialog *d) {
+        if (d->terminal < 0 || poll(&(struct pollfd){ d->terminal, POLLIN }, 1, 0) != 0)
+                return false;
+        return terminal_is_read(d) || shows_prompt(d);
+}
+
+static int type_answer(const Dialog *d, const char *answer, char **reterr) {
+        _cleanup_free_ char *text = NULL;
+        struct termios modes;
+        int r;
+
+        if (strncmp(answer, FROM_FILE, strlen(FROM_FILE)) == 0) {
+                const char *path = answer + strlen(FROM_FILE);
+
+                r = root_owned_check(path, reterr);
+                if (r < 0)
+                        return r;
+
+                r = read_file(path, ANSWER_SIZE_MAX, /* follow= */ true, &text, NULL);
+                if (r < 0)
+                        return fail_to_read(reterr, r, path, ANSWER_SIZE_MAX);
+                answer = text;
+        }
+
+        /* The script may have switched the echo on, which would put the answer into the journal. */
+        if (tcgetattr(d->terminal, &modes) < 0)
+                return -errno;
+        modes.c_lflag &= ~(tcflag_t) ECHO;
+        if (tcsetattr(d->terminal, TCSANOW, &modes) < 0)
+                return -errno;
+
+        /* After "read -n 1", an Enter would answer the next question. */
+        bool one_key = !(modes.c_lflag & ICANON) && (modes.c_lflag & ISIG) && strlen(answer) == 1;
+
+        if (dprintf(d->keyboard, "%.*s%s", (int) strcspn(answer, "\r\n"), answer, one_key ? "" : "\n") < 0)
+                return -errno;
+        return 0;
+}
+
+static void leave_unanswered(Dialog *d) {
+        dprintf(STDOUT_FILENO, DIALOG_UNANSWERED "%s\n", d->used > 0 ? d->line : "(it has no text)");
+
+        if (++d->unanswered < UNANSWERED_MAX)
+                (void) (write(d->keyboard, &(char){ CEOF }, 1) < 0);
+        else
+                (void) kill(-d->pid, SIGKILL);
+}
+
+static void reply_to_question(Dialog *d) {
+        const char *answer = answers_find(d->answers, d->line);
+        _cleanup_free_ char *why = NULL;
+        int r = -ENOENT;
+
+        d->repeats = answer == d->last_answer ? d->repeats + 1 : 0;
+        d->last_answer = answer;
+
+        if (!d->line_ended)
+                dprintf(STDOUT_FILENO, "\n");
+        if (answer && d->repeats < REPEATS_MAX)
+                r = type_answer(d, answer, &why);
+        if (why)
+                dprintf(STDOUT_FILENO, "dhetcd: Answer= cannot be used: %s\n", why);
+        if (r < 0)
+                leave_unanswered(d);
+
+        d->used = 0;
+        d->line[0] = '\0';
+        d->line_ended = true;
+}
+
+/* ---- its process ---- */
+
+static int open_dialog_terminal(Dialog *d) {
+        _cleanup_close_ int keyboard = posix_openpt(O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
+        struct termios modes;
+
+        if (keyboard < 0 || unlockpt(keyboard) < 0 || tcgetattr(keyboard, &modes) < 0)
+                return -errno;
+
+        modes.c_lflag &= ~(tcflag_t) ECHO;
+        modes.c_oflag &= ~(tcflag_t) OPOST;
+        if (tcsetattr(keyboard, TCSANOW, &modes) < 0 ||
+            ptsname_r(keyboard, d->terminal_path, sizeof(d->terminal_path)) != 0)
+                return -errno;
+
+        d->terminal = open(d->terminal_path, O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
+        if (d->terminal < 0)
+                return -errno;
+
+        d->keyboard = TAKE_FD(keyboard);
+        return 0;
+}
+
+static void exec_script(const Dialog *d, int output, char *const *argv) {
+        sigset_t none;
+
+        sigemptyset(&none);
+        if (sigprocmask(SIG_SETMASK, &none, NULL) < 0 || setsid() < 0 || dup2(output, STDOUT_FILENO) < 0 ||
+            dup2(output, STDERR_FILENO) < 0)
+                _exit(EXIT_EXEC);
+
+        /* The first terminal that a session opens becomes its /dev/tty. */
+        int terminal = d->terminal >= 0 ? open(d->terminal_path, O_RDWR | O_CLOEXEC) : -EBADF;
+        if (terminal >= 0)
+                (void) dup2(terminal, STDIN_FILENO);
+
+        /* systemd ignores SIGPIPE, and a login does not. Like a shell, execvp() runs a script that has no "#!". */
+        (void) signal(SIGPIPE, SIG_DFL);
+        execvp(argv[0], argv);
+        fprintf(stderr, "%s cannot be run: %m\n", argv[0]);
+        _exit(EXIT_EXEC);
+}
+
+/* systemd sends SIGTERM to the script too. This process stays to copy its last lines. */
+static int start_script(Dialog *d, char *const *argv) {
+        _cleanup_close_ int output = -EBADF;
+        sigset_t signals;
+        int ends[2];
+
+        sigemptyset(&signals);
+        sigaddset(&signals, SIGCHLD);
+        sigaddset(&signals, SIGTERM);
+        if (sigprocmask(SIG_BLOCK, &signals, NULL) < 0 || pipe2(ends, O_CLOEXEC) < 0)
+                return -errno;
+        d->output = ends[0];
+        output = ends[1];
+
+        d->signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+        if (d->signals < 0 || fcntl(d->output, F_SETFL, O_NONBLOCK) < 0)
+                return -errno;
+
+        d->pid = fork();
+        if (d->pid < 0)
+                return -errno;
+        if (d->pid == 0)
+                exec_script(d, output, argv);
+        return 0;
+}
+
+/* Returns the status of waitpid(2). The unit's timeout is the deadline. */
+static int attend_script(Dialog *d) {
+        struct pollfd sources[] = { { d->output, POLLIN }, { d->keyboard, POLLIN }, { d->signals, POLLIN } };
+
+        for (;;) {
+                struct signalfd_siginfo received;
+                int status = W_EXITCODE(EXIT_FAILURE, 0);
+
+                /* A question must last for a whole pause, in which all of its text arrives. */
+                bool asked = is_asking(d);
+                if (poll(sources, ELEMENTSOF(sources), TICK_MSEC) == 0 && asked && is_asking(d))
+                        reply_to_question(d);
+
+                (void) (read(d->signals, &received, sizeof(received)) < 0);
+                bool ended = waitpid(d->pid, &status, WNOHANG) != 0;
+
+                if (copy_output(d, d->output) == 0)
+                        sources[0].fd = -EBADF;
+                if (d->keyboard >= 0)
+                        (void) copy_output(d, d->keyboard);
+                if (ended)
+                        return status;
+        }
+}
+
+static void die_by_signal(int number) {
+        sigset_t only;
+
+        sigemptyset(&only);
+        sigaddset(&only, number);
+        (void) prctl(PR_SET_DUMPABLE, 0);
+        (void) sigprocmask(SIG_UNBLOCK, &only, NULL);
+        (void) raise(number);
+}
+
+int dialog_run(char *const *argv, char *const *answers) {
+        _cleanup_(dialog_done) Dialog d = {
+                .answers = answers,
+                .output = -EBADF,
+                .signals = -EBADF,
+                .keyboard = -EBADF,
+                .terminal = -EBADF,
+                .line_ended = true,
+        };
+        int r, status;
+
+        r = open_dialog_terminal(&d);
+        if (r < 0)
+                fprintf(stderr, "dhetcd: The script has no terminal, so no question can be answered: %s\n",
+                        strerror(-r));
+
+        r = start_script(&d, argv);
+        if (r < 0)
+                return r;
+
+        status = attend_script(&d);
+        if (WIFEXITED(status))
+                return WEXITSTATUS(status);
+
+        die_by_signal(WTERMSIG(status));
+        return EXIT_FAILURE;
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Runs a script as if somebody sat at the keyboard. Its standard input is a terminal, since a shell shows its prompts
+ * only there. Its output is copied to ours, and its questions get the answers of Answer=, or the end of the input. */
+
+/* Begins the line of output that reports a question. */
+#define DIALOG_UNANSWERED "dhetcd: Unanswered question: "
+
+/* Returns the script's exit status, or a negative errno if it was not started. A signal that ends the script also ends
+ * this process. */
+int dialog_run(char *const *argv, char *const *answers);

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "join-failure.h"
+
+#include "basic/json-util.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "systemd/journal.h"
+
+#define JOURNAL_LINES 200U
+#define COMPLAINTS_MAX 3U
+#define COMPLAINT_SIZE_MAX 180U
+
+/* Returns a string of one of zap's lines. A long line is cut off, so it cannot be parsed as a whole. */
+static json_t *logged_string(const char *line, const char *key) {
+        const char *at = strstr(line, key);
+
+        return at ? json_loads(at + strlen(key), JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK, NULL) : NULL;
+}
+
+/* Returns the error of a line without its time, or NULL. The marks are those of etcd 3.4, of Go, and of systemd. */
+static char *complaint_of(const char *line) {
+        static const char *const marks[] = { "C | ", "E | ", "W | etcdserver: could not", "panic: ", "Failed at step" };
+        _cleanup_json_ json_t *message = logged_string(line, "\"msg\":"), *error = logged_string(line, "\"error\":");
+
+        if (json_is_string(message) && json_is_string(error) && !strstr(line, "\"level\":\"info\""))
+                return format("%s: %s", json_string_value(message), json_string_value(error));
+
+        for (size_t i = 0; i < ELEMENTSOF(marks); i++)
+                if (strstr(line, marks[i]))
+                        return strdup(strstr(line, marks[i]));
+        return NULL;
+}
+
+static const char *way_out(const char *complaints) {
+        if (strstr(complaints, "bad certificate"))
+                return ". The members refuse its peer certificate; if their config.yaml has allowed-cn or "
+                       "allowed-hostname, make the generator issue that name, or remove the key and restart each "
+                       "member";
+        if (strstr(complaints, "address already in use"))
+                return ". Stop the program that has this port on that host";
+        if (strstr(complaints, "no such file or directory") || strstr(complaints, "permission denied"))
+                return ". Create that path on that host as the members have it, for the user etcd";
+        return "";
+}
+
+char *join_failure_text(uint64_t since) {
+        _cleanup_strv_ char **lines = NULL, **complaints = NULL;
+        _cleanup_free_ char *all = NULL;
+
+        if (journal_read_unit(DH_ETCD_UNIT, since, JOURNAL_LINES, &lines) < 0)
+                return NULL;
+
+        for (size_t i = strv_length(lines); i > 0 && strv_length(complaints) < COMPLAINTS_MAX; i--) {
+                _cleanup_free_ char *whole = complaint_of(lines[i - 1]), *text = NULL;
+
+                if (!whole)
+                        continue;
+
+                text = text_limit(whole, COMPLAINT_SIZE_MAX, /* printable= */ true);
+                if (!text || (!strv_contains(complaints, text) && strv_append(&complaints, text) < 0))
+                        return NULL;
+        }
+        if (!complaints)
+                return NULL;
+
+        all = strv_join(complaints, " | ");
+        return all ? format("etcd's last errors, newest first: %s%s", all, way_out(all)) : NULL;
+}
