@@ -74,7 +74,8 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 *Probe*() → (_s_ json)
 	Returns the members and their status below *cluster*, as *dhetcd --json=short cluster* prints them; or *error* if this host
 	has no etcd root client. The result also has etcd's *cluster_id*, the *fault_tolerance* of the voters that are connected to
-	each other, and *foreign_endpoints*: those of the root client at which another cluster answers. The query runs in a sandbox
+	each other, and *foreign_endpoints*: those of the root client at which another cluster answers. *login_refused* is true if etcd
+	rejects the root client. A member that answers has *certificate_expires_usec* of its client port, or null. The query runs in a sandbox
 	that can write nothing. polkit: *org.dhetcd1.inspect*
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)

@@ -33,8 +33,8 @@ static char *complaint_of(const char *line) {
 }
 
 static const char *way_out(const char *complaints) {
-        if (strstr(complaints, "bad certificate"))
-                return ". The members refuse its peer certificate; if their config.yaml has allowed-cn or "
+        if (strstr(complaints, "bad certificate") || strstr(complaints, "certificate authentication failed"))
+                return ". A peer certificate is refused; if the members' config.yaml has allowed-cn or "
                        "allowed-hostname, make the generator issue that name, or remove the key and restart each "
                        "member";
         if (strstr(complaints, "address already in use"))

@@ -87,7 +87,7 @@ class Hints(LabCase):
             self.lab.exec(host, ["install", "-D", "-m", "644", ALLOWED, "/home/deploy/.ssh/authorized_keys"])
         self.lab.write("dh1", CONF, "[ssh]\nUser=deploy\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
-        commands = re.findall(r"on that host, run: (usermod [\w -]+)", self.dhetcd("plan", address(3)).stderr)
+        commands = re.findall(r"on that host, run: (usermod [\w &-]+)", self.dhetcd("plan", address(3)).stderr)
         self.assertEqual(commands, ["usermod -aG dhetcd-ssh deploy && systemctl reload dbus"] * 2)
         for host, command in zip(("dh2", "dh3"), commands):
             self.type(command, host=host)

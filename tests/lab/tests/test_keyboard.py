@@ -83,7 +83,7 @@ class ByHand(KeyboardCase):
 
 class JoinFails(KeyboardCase):
     def test_etcd_has_the_last_word(self):
-        self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-cn: [other]' {CONFIG}; systemctl restart dh-etcd")
+        self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-cn: [etcd-1]' {CONFIG}; systemctl restart dh-etcd")
         self.fails("bad certificate", "allowed-cn")
 
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The commands of the manual, as they are printed, on hosts that have only the package's file and no ssh keys."""
 
+import itertools
 import json
 import pathlib
 import re
@@ -8,9 +9,11 @@ import shlex
 import shutil
 import unittest
 
-from support import SUCCEEDED, LabCase, address
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, LabCase, address
 
 from dhlab import provision, releases, run
+from dhlab.client import Client
+from dhlab.grpc import field
 
 DOCS = pathlib.Path(__file__).resolve().parents[3] / "contrib" / "docs"
 PAGES = ("installing", "adding-nodes", "backup-and-restore", "when-something-fails")
@@ -22,18 +25,38 @@ NOT_RUN = {("backup-and-restore", "Outside the cluster", 0), ("backup-and-restor
            ("installing", "Ubuntu, Debian 11, or from source", 0)}
 
 
-def blocks():
+def blocks(pages=PAGES):
     """{(page, heading, number below that heading): commands} of every block of shell commands."""
     found = {}
-    for page in PAGES:
+    for page in pages:
         for section in (DOCS / f"{page}.md").read_text().split("\n## "):
             for number, commands in enumerate(re.findall(r"(?ms)^```sh\n(.*?)^```", section)):
                 found[page, section.partition("\n")[0], number] = commands
     return found
 
 
+class PagesCase(LabCase):
+    def type(self, page, heading, number=0, host="dh1", codes=(), **placeholders):
+        """Types a block at a terminal, where every question gets a yes. Each command must succeed, or exit as `codes` says."""
+        commands = self.blocks[page, heading, number]
+        self.typed.add((page, heading, number))
+        for name, value in placeholders.items():
+            commands = re.sub(rf"\b{name}\b", value, commands)
+        self.variables.setdefault(page, []).extend(re.findall(r"(?m)^[A-Z]+=\S+", commands))
+
+        said = ""
+        for command, code in itertools.zip_longest(commands.splitlines(), codes, fillvalue=SUCCEEDED):
+            script = "; ".join(["cd", "export SYSTEMD_PAGER=cat", *self.variables[page], command])
+            argv = ["script", "-qec", shlex.join(["bash", "-eo", "pipefail", "-c", script]), "/dev/null"]
+            done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n" * 2, check=False)
+            print(f"{host}# {command}\n{done.stdout[-1500:]}")
+            self.assertEqual(done.returncode, code, f"{host}# {command}\n{done.stdout}")
+            said += done.stdout
+        return said
+
+
 @unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
-class Pages(LabCase):
+class Pages(PagesCase):
     seconds = 150
     packages = ("present",)
     lab_options = {"hosts": 4, "members": 1, "dhetcd": False}
@@ -47,24 +70,6 @@ class Pages(LabCase):
             shutil.copy(deb, host.path("/root") / f"dhetcd_{version}_amd64.deb")
         for path in ("/opt/deephaven/installer/cluster.cnf", "/etc/sysconfig/deephaven/cluster.cnf"):
             self.lab.write("dh1", path, provision.cluster_cnf(self.lab.hosts[:1], generated=True))
-
-    def type(self, page, heading, number=0, host="dh1", **placeholders):
-        """Types a block at a terminal, where every question gets a yes. Each command must succeed."""
-        commands = self.blocks[page, heading, number]
-        self.typed.add((page, heading, number))
-        for name, value in placeholders.items():
-            commands = re.sub(rf"\b{name}\b", value, commands)
-        self.variables.setdefault(page, []).extend(re.findall(r"(?m)^[A-Z]+=\S+", commands))
-
-        said = ""
-        for command in commands.splitlines():
-            script = "; ".join(["cd", "export SYSTEMD_PAGER=cat", *self.variables[page], command])
-            argv = ["script", "-qec", shlex.join(["bash", "-eo", "pipefail", "-c", script]), "/dev/null"]
-            done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n" * 2, check=False)
-            print(f"{host}# {command}\n{done.stdout[-1500:]}")
-            self.assertEqual(done.returncode, SUCCEEDED, f"{host}# {command}\n{done.stdout}")
-            said += done.stdout
-        return said
 
     def install(self):
         for host in self.lab.hosts:
@@ -133,3 +138,54 @@ class Pages(LabCase):
         self.replace()
         self.remove()
         self.assertEqual(set(self.blocks) - self.typed, NOT_RUN)
+
+
+class Runbook(PagesCase):
+    """Each block is typed in the state that its heading names, except that no certificate has expired: test_renew has that."""
+
+    seconds = 180
+    lab_options = {"hosts": 4, "members": 3, "keys": 100, "switches": {"ca": "same"}}
+
+    def stuck_job(self):
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n[ssh]\nConnectTimeoutSec=3\n")
+        self.lab.break_script("dh1", "config_generator", "hang")
+        job = self.dhetcd("add", "--no-block", address(4)).stdout.strip()
+        self.wait("the generator hangs", lambda: self.script_hangs("dh1"))
+        self.lab.cut_link("dh3")
+        self.dhetcd("cancel", job)
+        self.assertEqual(self.dhetcd("watch", job).returncode, STUCK)
+        self.lab.write("dh1", CONF, "")
+        self.lab.fix("dh1")
+        self.lab.fix_link("dh3")
+        return job
+
+    def test_a_bad_night(self):
+        self.blocks, self.typed, self.variables = blocks(["runbook"]), set(), {}
+        job = self.stuck_job()[:4]
+        self.type("runbook", 'A job is "stuck"', codes=[ROLLED_BACK], JOB=job)
+        self.assertIn("rolled-back", self.type("runbook", 'A job is "refused", "rolled-back" or "failed"', JOB=job))
+
+        self.lab.exec("dh3", ["systemctl", "stop", "dh-etcd"])
+        self.assertIn("no answer", self.type("runbook", "# Runbook", codes=[SUCCEEDED, REFUSED, FOUND]))
+        self.type("runbook", 'A member has "no answer"', host="dh3")
+        self.lab.wait_healthy(3)
+        self.lab.cut_power("dh3")
+        self.type("runbook", 'A member has "no answer"', 1, ADDRESS=address(3))
+
+        self.lab.cut_power("dh2")
+        self.wait("the quorum is lost", lambda: "LOST" in self.dhetcd("cluster").stdout)
+        self.type("runbook", 'The quorum is "LOST"', codes=[REFUSED])
+
+        client = Client(self.lab)
+        client.connect(first=self.lab.hosts[0])
+        client.call("Maintenance/Alarm", field(1, 1) + field(2, int(self.lab.members()["members"][0]["ID"])) + field(3, 1))
+        client.close()
+        self.assertIn("NOSPACE", self.dhetcd("cluster").stdout)
+        self.type("runbook", '"NOSPACE", or "database space exceeded"')
+        self.type("runbook", 'A certificate has "expired"')
+
+        self.dhetcd("backup")
+        self.lab.etcdctl("dh1", "del", KEY)
+        self.type("runbook", "Keys were deleted, or the data is damaged", JOB=self.newest_job()["job"][:4])
+        self.assertIn("value 0", self.lab.etcdctl("dh1", "get", KEY).stdout)
+        self.assertEqual(self.typed, set(self.blocks))
