@@ -4,10 +4,9 @@
  * any member was restarted.
  *
  * The rule, which can be left out to see what it is for:
- *   NO_DECISION  no member is restarted before every host has the decision in its plan
+ *   NO_DECISION  no member is restarted before every host has the decision in its history
  *
- * A defragmentation, and a renewal of valid certificates, may go back at any time: the commit in the job's own log decides, and a
- * takeover goes back. */
+ * The same holds for dropping the old CA, in any renewal: see history.pml. A defragmentation may go back at any time. */
 
 #define N 3
 #define ALL ((1 << N) - 1)
