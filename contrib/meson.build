@@ -32,6 +32,7 @@ man_pages = {
   'dhetcd-add@.service.8' : 'dhetcd-add.service.8.scd',
   'dhetcd-worker.8' : 'dhetcd-worker.8.scd',
   'dhetcd.conf.5' : 'dhetcd.conf.5.scd',
+  'dhetcd-history.7' : 'dhetcd-history.7.scd',
   'dhetcd-journal.7' : 'dhetcd-journal.7.scd',
   'dhetcd-steps.7' : 'dhetcd-steps.7.scd',
   'org.dhetcd1.5' : 'org.dhetcd1.5.scd',

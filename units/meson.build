@@ -48,11 +48,15 @@ install_data('dhetcd.slice', install_dir : units_dir)
 install_data('dhetcd-recover.timer', install_dir : units_dir)
 install_data('80-dhetcd.preset', install_dir : prefix / 'lib/systemd/system-preset')
 
+# The exchange of the cluster's history.
+configure_file(input : 'dhetcd-history.service.in', output : 'dhetcd-history.service', configuration : unit_conf,
+  install_dir : units_dir)
+install_data('sandbox.conf', 'worker.conf', install_dir : units_dir / 'dhetcd-history.service.d')
+
 # Of the transient units, by the beginning of their names.
 foreach prefix_of_name, files : {
   'job' : ['sandbox.conf', 'worker.conf'],
   'probe' : ['sandbox.conf', 'worker.conf'],
-  'watch' : ['sandbox.conf', 'worker.conf'],
   'proof' : ['sandbox.conf', 'proof.conf'],
   'host' : ['sandbox.conf', 'host.conf'],
   'metrics' : ['sandbox.conf', 'host.conf'],

@@ -221,6 +221,10 @@ The plan of a rescue or restore.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71++
 A member that was left out has returned, and its etcd was stopped.
 
+*CLUSTER_SPLIT*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a72++
+Two clusters have gone on apart, and a person has to choose one.
+
 *RESCUE_NEXT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a20++
 A member that was left out must not rejoin with its old data.

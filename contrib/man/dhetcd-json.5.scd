@@ -16,12 +16,15 @@ output stays empty after an invalid option.
 
 *show*, *add*, *remove*, *replace*, *backup*, *watch*, *rollback*, *recover* _JOB_, *rescue*, *doctor --fix*, *install*, *grow*
 	The result of *GetJob* in *org.dhetcd1*(5), at the end of the job except for *show*. The same holds for *rehearse*,
-	*restore*, *defrag* and *renew*. *show* adds the result of *GetChanges* as *changes* (null if the user may not see it).
+	*restore*, *abandon*, *defrag* and *renew*. *show* adds the result of *GetChanges* as *changes* (null if the user may not see it).
 	*watch* prints null if no job is running. *doctor --fix* prints the findings if there is nothing to fix. *recover --all*
 	prints an array of such jobs.
 
 *cancel*, and with *--no-block* *add*, *remove*, *replace*, *backup*, *rollback*, *recover* _JOB_, *rescue*, *doctor --fix*, *install*, *grow*
 	An object with *job*.
+
+*history*
+	The result of *GetHistory* in *org.dhetcd1*(5).
 
 *backup --list*
 	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256* and *path*; and *reason*,

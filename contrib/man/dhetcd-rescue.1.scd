@@ -39,8 +39,8 @@ The member's own data may lack the last writes before the quorum was lost, even 
 members, choose the survivor that is furthest ahead. A backup has the data of the time at which it was made, including the
 passwords of etcd's users. A restored backup is a new cluster with new IDs, and refuses the members of the old one.
 
-The lost members are removed from this host's endpoints and package. This host watches for them, and stops and disables the
-etcd of one that returns; see MEMBERS THAT DO NOT ANSWER in *dhetcd-restore*(1). If this host cannot reach that member, run
+The lost members are removed from this host's endpoints and package. The etcd of one that returns is stopped and
+disabled; see *dhetcd-history*(7). If no ssh login works between that member and the cluster, run
 on its host:
 
 	systemctl disable --now dh-etcd.service

@@ -64,11 +64,8 @@ when it is no longer needed.
 Such members are left out of the new cluster, and of every list of endpoints. If they are a majority, they may still serve
 clients, so the restore is refused without *--others-are-off*.
 
-The job's host watches for them, in *dhetcd-watch-*_JOB_*.service*. When one returns, its etcd is stopped and disabled, its
-data is kept, its client folders get the new endpoints, and the notification is sent. It serves the old data until then: for a few
-seconds, for up to 5 minutes while the job is stuck, and for as long as the job's host cannot reach it. *dhetcd doctor* then reports
-a *cluster-split*, and names the current cluster. The member's client folders keep their passwords and _cluster_id_ until the
-installer runs. To make it a member again:
+When one returns, its etcd is stopped and disabled, its data is kept, its client folders get the new endpoints, and a notification is
+sent. If it may have been in use as a second cluster, a person decides instead; see *dhetcd-history*(7). To make it a member again:
 
 	dhetcd add --move-data-aside NODE
 

@@ -228,8 +228,10 @@ a file that verifies client certificates; a running etcd trusts it until its nex
 If a member's certificate or CA has expired, or will within 15 minutes, a member that restarts alone could not rejoin. Then
 the files are changed on all hosts, *renew-restart* restarts all members together after the point of no return, and only
 *verify* can test the clients. If etcd returns no member list, the members are those of _initial-cluster_, on which all
-hosts must agree, and no backup is made. The decision is recorded on every host before the restart. A takeover that finds it
-completes the job; any other takeover of a renewal or a defragmentation rolls back.
+hosts must agree, and no backup is made.
+
+After *renew-gate* every host's history gets the decision, before a member is restarted or the old CA is dropped. A takeover that finds
+it completes the job; any other takeover of a renewal or a defragmentation rolls back.
 
 # OUTAGES
 

@@ -6,7 +6,9 @@ dhetcd-worker, dhetcd.slice - does a job
 
 # SYNOPSIS
 
-/usr/libexec/dhetcd/dhetcd-worker run|recover|revert|follow|watch _JOB_
+/usr/libexec/dhetcd/dhetcd-worker run|recover|revert _JOB_
+
+/usr/libexec/dhetcd/dhetcd-worker history
 
 /usr/libexec/dhetcd/dhetcd-worker retry _JOB_ [_SECONDS_ [_ADDRESS_]]
 
@@ -42,12 +44,8 @@ The worker does not reconnect if ssh refuses the login, or while this host is sh
 *retry*
 	Retries a stuck job for _SECONDS_, or with 0 for *BudgetSec=* of *dhetcd.conf*(5). The host with _ADDRESS_ is left out.
 
-*follow*
-	Updates hosts that were unreachable when the job ended to the job's outcome.
-
-*watch*
-	The main process of *dhetcd-watch-*_JOB_*.service*. Waits for the hosts that a rescue or restore left out, and updates them
-	in the same way.
+*history*
+	The main process of *dhetcd-history.service*; see *dhetcd-history*(7). The verbs _follow_ and _watch_ of 1.1.0 do nothing.
 
 *revert*
 	Undoes a finished addition, for *dhetcd rollback*.

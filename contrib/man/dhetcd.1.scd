@@ -246,10 +246,19 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	Cancel a job. A queued job is dropped. A running job is rolled back with all of its nodes, unless the last node has already
 	been promoted: then it is completed. The vendor's installer is stopped, and its changes so far stay.
 
+*history*
+	List every change of the cluster, oldest first: when, what, how it ended, from which host and by whom. Every member has the same
+	list. Needs *org.dhetcd1.inspect*. See *dhetcd-history*(7).
+
+*abandon* _NODE_
+	End a split: the members on the side of _NODE_ are stopped and disabled, their data is moved aside, and their clients get the
+	other side's endpoints. Those that are off follow when they return. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.rescue*.
+
 *rollback* _JOB_
 	Undo a finished addition. Its nodes leave the member list, newest first and while they are alive. Their etcd is stopped,
 	their data is moved aside, and every host gets back the files that it had before the job. The rollback is refused if the job
-	is stuck (*recover* it first), if a host has changed since (roll back later jobs first, or see *--force*), if a host is
+	is stuck (*recover* it first), if a host has changed since (see *--force*), if a later job has changed the members or
+	restored the cluster (the refusal names it), if a host is
 	unreachable, or if the cluster is not healthy. A host that becomes unreachable during these checks stays locked, and the job
 	is stuck until that host is back. Asks for confirmation; see *--yes*.
 
@@ -262,9 +271,8 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 
 *recover --without=*_ADDRESS_ _JOB_
 	End a stuck job without a host that is permanently lost. This is not needed for a new node: its job continues without it
-	after *BudgetSec=* of *dhetcd.conf*(5). Refused if the host answers. If the host returns later, *dhetcd-recover.timer*
-	updates it to the job's outcome: the job's changes there are undone or completed, and a member that was removed in the
-	meantime is stopped. A reinstalled host is left alone.
+	after *BudgetSec=* of *dhetcd.conf*(5). Refused if the host answers. If the host returns later, it catches up; see
+	*dhetcd-history*(7).
 
 *recover --takeover* _JOB_
 	End a job whose own host is permanently lost. Run the command on another member that took part in the job and has etcd's
@@ -274,7 +282,7 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	quorum, the job is stuck: bring a member back, and run *dhetcd recover* _JOB_ on this host.
 
 *recover --all*
-	Retry all stuck jobs for a short time, and wait until *dhetcdd* has recovered every job that a crash left unfinished.
+	Start an exchange of the cluster's history. Retry all stuck jobs for a short time, and wait until *dhetcdd* has recovered every job that a crash left unfinished.
 	*dhetcd-recover.service* runs this at boot, and every 5 minutes while a job is unfinished. The exit code is 11 if a job is
 	still stuck.
 
@@ -369,8 +377,12 @@ A verb refuses an option that it does not take, with exit code 2.
 	With *renew*, *plan* and *check*: stop once members and clients trust the new certificates, even if no host is outside the
 	job. That leaves time to restart processes that have read the old files. Refused if a certificate has expired.
 
+*--start-over*
+	With *renew*, *plan* and *check*: give up the first phase of an earlier renewal. While one is unfinished, additions and rollbacks
+	are refused. A job that takes a member out ends it, and says so.
+
 *--continue*
-	With *renew*, *plan* and *check*: do the second phase, with the certificates of the first and on the same host. All clients must
+	With *renew*, *plan* and *check*: do the second phase, with the certificates of the first and on any of its hosts. All clients must
 	have the new files by then.
 
 *--without=*_ADDRESS_, *--all*, *--takeover*

@@ -105,7 +105,7 @@ It continues after the next boot.
 
 *dhetcd-recover.service* runs at boot once the network is up, and every 5 minutes by *dhetcd-recover.timer*. If no job is
 unfinished (no _/var/lib/dhetcd/jobs/\*/open_), systemd skips it. Otherwise it starts *dhetcdd*, which recovers the
-interrupted jobs and continues with the queued ones.
+interrupted jobs and continues with the queued ones. Either way it pulls in *dhetcd-history.service*.
 
 A job that can be neither completed nor rolled back within *BudgetSec=* is stuck, for example because a host stays
 unreachable. During a rollback, each restored host is unlocked at once. Each run of the timer retries the job for
@@ -150,8 +150,8 @@ _/var/lib/dhetcd/jobs/JOB/job.json_
 _/var/lib/dhetcd/jobs/JOB/open_
 	Exists while the job is queued, running or stuck.
 
-_/var/lib/dhetcd/jobs/JOB/lost-hosts.json_
-	The hosts that the job has left out, until they are back.
+_/var/lib/dhetcd/history.jsonl_
+	The cluster's history; see *dhetcd-history*(7).
 
 _/var/lib/dhetcd/jobs/JOB/log.jsonl_
 	The job's log. Each step is recorded here before it is run.

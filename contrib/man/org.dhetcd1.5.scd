@@ -59,6 +59,8 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 
 	*reason* (s): "nightly" or "export"; see *dhetcd-backup*(1)
 
+	"abandon" takes one node and no options (polkit: *org.dhetcd1.rescue*). "renew" also takes *start-over* (_b_).
+
 	Of "verify-backup", which does what *dhetcd backup --verify* does (polkit: *org.dhetcd1.backup*):
 
 	*from-snapshot* (s): as above; by default the newest backup
@@ -131,6 +133,12 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	Retries all stuck jobs for *RetryBudgetSec=* of *dhetcd.conf*(5), unless another job is running or queued. Returns at once,
 	with an array of the jobs that are now running. polkit: *org.dhetcd1.rollback*
 
+*GetHistory*() → (_s_ json)
+	Returns an array of the cluster's changes, oldest first: *entry*, *job*, *kind* (a job's, "rollback" or "adoption"), *nodes*, *usec*,
+	*host*, *requested_by*, *outcome* ("succeeded", "failed", "rolled-back", or "decided" if the job never reached its end),
+	*taken_over*, *ended_job*, *etcd_cluster_id*, *unfinished*, and the addresses of the *members* afterwards, of those that *left*, and
+	of those that had *missed* a job then. polkit: *org.dhetcd1.inspect*
+
 *ListJobs*() → (_s_ json)
 	Returns an array of objects: *job*, *kind*, *nodes*, *state*, *queued_usec*, *ended_usec* (0 until it ends), *text*,
 	*position* in the queue (0 if it is not queued), and *host*, the address of the job's host or null for this one. A job of
@@ -185,7 +193,7 @@ _/etc/dbus-1/system.d_ can deny those methods, and *receive_sender*, to all but 
 
 *org.dhetcd1.Host* has the methods of a worker. Each takes a JSON object as a string and answers with another; if it needs
 only a job, the ID alone is accepted. An argument of the wrong type is refused. The bus itself refuses them to all but root and the group *dhetcd-ssh*, as whom
-other hosts log in. *Describe*, *Examine*, *Recall*, *CheckRestore*, *ListBackups*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
+other hosts log in. *Describe*, *Examine*, *Recall*, *ReadHistory*, *CheckRestore*, *ListBackups*, *Compare* and *Changes* read only (polkit: *org.dhetcd1.inspect*); all
 others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which job may change this host. *AdminUser*, *TryConnect* and
 *ScriptOutput* report the owner of the vendor's files, which hosts can be reached, and what a script printed. *Survey* tries this
 host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name.
@@ -200,11 +208,14 @@ another after its answer.
 *ManageBackups* expects a copy of a nightly backup, keeps it, or prunes. *StoreCopy* and *FetchCopy* carry a backup's files in parts.
 *TryLogins* reports which members' hosts this host reaches. None of them needs a lock.
 
+*WriteHistory* gives a host entries of the cluster's history, and *NoteHistory* what it should know beside them. A request may name the
+_entry_ on which its job builds; see *dhetcd-history*(7).
+
 Root may also call one of them by hand:
 
 *Unlock*(_s_ request)
 	Unlocks this host if the given job has locked it. Use it only for a job that has permanently ended and whose own host can no
-	longer unlock this one, as on a lost member after a rescue (*dhetcd-rescue*(1)). The job's changes on this host stay,
+	longer unlock this one. The job's changes on this host stay,
 	and so does a drop-in in _/etc_ that blocks the start of etcd; see *dhetcdd*(8).
 
 	busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s JOB

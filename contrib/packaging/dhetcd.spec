@@ -71,7 +71,10 @@ fi
 # new one with the next call.
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
-    systemctl stop dhetcdd.service || :
+    systemctl stop dhetcdd.service 'dhetcd-watch-*' || :
+    # It takes over the hosts that an earlier release was waiting for.
+    systemctl --no-block try-restart dhetcd-history.service || :
+    ! ls /var/lib/dhetcd/jobs/*/lost-hosts.json >/dev/null 2>&1 || systemctl --no-block start dhetcd-history.service || :
     ! systemctl --quiet is-enabled dhetcd-recover.timer || systemctl start dhetcd-recover.timer || :
     journalctl --update-catalog || :
     busctl call org.freedesktop.DBus / org.freedesktop.DBus ReloadConfig >/dev/null || :

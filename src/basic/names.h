@@ -22,8 +22,7 @@
 
 #define DHETCD_STATE_DIR "/var/lib/dhetcd"
 #define DHETCD_JOBS_DIR DHETCD_STATE_DIR "/jobs" /* on the job's host: jobs/JOB/… */
-#define JOB_LOST_HOSTS_FILE "lost-hosts.json"    /* jobs/JOB/…: hosts that it has ended without */
-#define JOB_NEWS_FILE "news.json"                /* jobs/JOB/…: sentences on such hosts, for dhetcdd to pass on */
+#define JOB_LOST_HOSTS_FILE "lost-hosts.json"    /* jobs/JOB/…, of 1.1.0: hosts that it went on without */
 #define DHETCD_CHANGES_FILE "changes.json"       /* in it: what the job has changed of hosts' files */
 #define DHETCD_HOST_DIR DHETCD_STATE_DIR "/host" /* on every host: host/lock.json, host/JOB/… */
 

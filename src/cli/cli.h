@@ -75,6 +75,7 @@ int verb_doctor(int argc, char **argv);
 int verb_plan(int argc, char **argv);
 int verb_add(int argc, char **argv);
 int verb_list(int argc, char **argv);
+int verb_history(int argc, char **argv);
 int verb_show(int argc, char **argv);
 int verb_cancel(int argc, char **argv);
 int verb_rollback(int argc, char **argv);

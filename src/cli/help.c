@@ -14,11 +14,11 @@ static const struct {
         const char *title, *verbs[10];
 } tasks[] = {
         { "Add nodes", { "trust", "plan", "rehearse", "add", "schedule" } },
-        { "Inspect the cluster", { "cluster", "doctor", "check", "config" } },
+        { "Inspect the cluster", { "cluster", "doctor", "history", "check", "config" } },
         { "Follow jobs", { "list", "show", "watch", "report" } },
         { "Stop or undo a job", { "cancel", "rollback", "unschedule" } },
         { "Maintain the cluster", { "backup", "defrag", "prune-data", "renew", "remove" } },
-        { "After a failure", { "recover", "replace", "restore", "rescue" } },
+        { "After a failure", { "recover", "replace", "restore", "rescue", "abandon" } },
         { "Run the installer", { "grow", "cnf", "install" } },
 };
 

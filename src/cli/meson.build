@@ -36,6 +36,7 @@ cli_sources = files(
   'verbs/verb-cnf.c',
   'verbs/verb-config.c',
   'verbs/verb-doctor.c',
+  'verbs/verb-history.c',
   'verbs/verb-list.c',
   'verbs/verb-plan.c',
   'verbs/verb-report.c',

@@ -13,8 +13,10 @@
 #include "basic/event.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "dhetcdd/host/history-methods.h"
 #include "dhetcdd/host/host.h"
 #include "dhetcdd/manager/manager.h"
+#include "history-import.h"
 #include "job.h"
 
 typedef struct Daemon {
@@ -89,6 +91,19 @@ static int open_daemon_bus(Daemon *d) {
         return sd_bus_set_exit_on_disconnect(d->bus, true);
 }
 
+/* This comes before anything is pruned. */
+static void import_history(sd_bus *bus) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = history_import_own(&why);
+        if (r < 0)
+                log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){ .error = r },
+                          "The records of earlier jobs could not be made a history: %s", error_text(why, r));
+        if (r > 0)
+                history_wake(bus);
+}
+
 /* The name comes last: who gets it has everything there. */
 static int daemon_start(Daemon *d) {
         int r;
@@ -102,6 +117,7 @@ static int daemon_start(Daemon *d) {
                 r = manager_new(d->event, d->bus, &d->manager);
         if (r < 0)
                 return r;
+        import_history(d->bus);
         return sd_bus_request_name_async(d->bus, NULL, DHETCD_SERVICE, 0, on_name, d);
 }
 

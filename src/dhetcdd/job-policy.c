@@ -123,12 +123,6 @@ bool job_queue_may_retry(const JobQueue *q) {
         return !job_queue_next(q);
 }
 
-const char *job_follow_verb(const Job *j) {
-        if (job_state_is_open(j->state) || j->state == JOB_STUCK)
-                return NULL;
-        return j->kind->leaves_out ? "watch" : "follow";
-}
-
 /* ---- the end ---- */
 
 static JobState rollback_ending(const Job *j, const JobResult *result, char **ret_text) {
@@ -166,6 +160,11 @@ static char *success_text(const Job *j, const JobResult *result) {
 
 JobState job_ending(const Job *j, const JobResult *result, char **ret_text) {
         const char *reason = result->reason;
+
+        if (result->displaced) {
+                *ret_text = strdup(reason ?: "another job has ended it");
+                return JOB_RESCUED;
+        }
 
         if (j->revert)
                 return rollback_ending(j, result, ret_text);

@@ -33,6 +33,7 @@ typedef struct JobResult {
         const char *summary; /* the worker's own words for a success; may be NULL */
         bool skipped_lock;   /* the job found nothing to do */
         bool went_back;      /* as txn_went_back() says */
+        bool displaced;      /* a job of another host has ended it */
 } JobResult;
 
 /* Returns the state in which the job ends, with its text in *ret_text: NULL if memory runs out. */
@@ -43,9 +44,6 @@ Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log);
 
 /* RecoverAll tries stuck jobs again unless another job, which may be about to end them, is open. */
 bool job_queue_may_retry(const JobQueue *q);
-
-/* For a job that has lost hosts: returns the verb of the worker that looks after them, or NULL while it is open. */
-const char *job_follow_verb(const Job *j);
 
 /* These return -EINVAL if the job cannot be rolled back, by its record and by its log. The worker checks the rest. */
 int job_check_rollback(const Job *j, char **reterr) _must_check_;

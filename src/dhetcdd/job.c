@@ -441,11 +441,3 @@ int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, char **re
                 return -ENOMEM;
         return txn_log_read(dir, ret, NULL, reterr);
 }
-
-int job_has_lost_hosts(const Job *j, const char *jobs_dir) {
-        _cleanup_free_ char *path = format("%s/%s/" JOB_LOST_HOSTS_FILE, jobs_dir, j->id);
-
-        if (!path)
-                return -ENOMEM;
-        return path_exists(path);
-}

@@ -50,7 +50,7 @@ typedef struct Job {
         bool retry;        /* … by the timer: for a short while only; in memory only, as these: */
         char *stuck_text;  /* with what it was stuck before it was asked */
         bool unsaved;      /* the disk did not take its newest state yet */
-        bool kept;         /* it is not pruned, since a record cannot be read or a host is watched for */
+        bool kept;         /* it is not pruned, since a record cannot be read   */
         bool gathers;      /* others that ask for a node just now may join it */
         unsigned attempts; /* transient units that this daemon started for it */
 } Job;
@@ -105,6 +105,3 @@ int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_
 char *job_unit_name(const Job *j);
 
 int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, char **reterr) _must_check_;
-
-/* Returns 1 if the job has ended without a host that has not come back since. */
-int job_has_lost_hosts(const Job *j, const char *jobs_dir);

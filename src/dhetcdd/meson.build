@@ -2,6 +2,8 @@
 # Of txn, the daemon uses the snapshots and the log.
 dhetcdd_sources = files(
   'dhetcdd.c',
+  'history-import.c',
+  'history-list.c',
   'job-policy.c',
   'job-queue.c',
   'job-steps.c',
@@ -9,6 +11,7 @@ dhetcdd_sources = files(
   'job.c',
   'metrics.c',
   'other-jobs.c',
+  'host/history-methods.c',
   'host/host-copies.c',
   'host/host-deliver.c',
   'host/host-history.c',
@@ -23,7 +26,6 @@ dhetcdd_sources = files(
   'manager/dispatcher.c',
   'manager/gather.c',
   'manager/job-methods.c',
-  'manager/lost-hosts.c',
   'manager/manager.c',
   'manager/probe-methods.c',
   'manager/probes.c',

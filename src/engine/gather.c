@@ -5,18 +5,14 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/steps/finish.h"
+#include "hosts.h"
 
 /* ---- etcd ---- */
 
 int view_open(Work *w, HostFacts *ret_own, char **reterr) {
-        _cleanup_(host_client_freep) HostClient *own = NULL;
         int r;
 
-        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
-        if (r < 0)
-                return r;
-
-        r = host_describe(own, CALL_TIMEOUT, ret_own, reterr);
+        r = describe_this_host(w, ret_own, reterr);
         if (r < 0 || w->etcd)
                 return r;
 

@@ -2,6 +2,7 @@
 
 #include "notes.h"
 
+#include <assert.h>
 #include <pthread.h>
 
 /* clang-format off */
@@ -15,6 +16,8 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(failed_checks_of_rollback, .key = "failed-checks-of-rollback"),
         FIELD(relayed),
         FIELD(trial_failed, .key = "trial-failed"),
+        FIELD(lost),
+        FIELD(current_boot, .key = "current-boot"),
         FIELD(fencing),
         FIELD(fenced));
 /* clang-format on */
@@ -48,7 +51,9 @@ Notes *notes_free(Notes *notes) {
 static const json_t *recall(const void *work, const char *key) {
         const Work *w = work;
 
-        return w->transaction ? txn_recall(w->transaction, key) : json_object_get(w->notes->of_probe, key);
+        const json_t *own = w->transaction ? txn_recall(w->transaction, key) : json_object_get(w->notes->of_probe, key);
+
+        return own ?: json_object_get(w->roster.notes, key);
 }
 
 /* Takes the value. */
@@ -83,6 +88,13 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
                 return -ENOMEM;
 
         return remember(w, key, TAKE_PTR(all), reterr);
+}
+
+int notes_share(Work *w, const RecordType *type, const void *record) {
+        assert(!w->roster.notes);
+
+        w->roster.notes = record_write(type, record);
+        return w->roster.notes ? 0 : -ENOMEM;
 }
 
 int note_summary(Work *w, char **reterr, const char *format, ...) {

@@ -31,6 +31,9 @@ void *notes_read(const Work *w, const RecordType *type, void *ret);
 int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
 int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
 
+/* Puts notes into the roster, with which they reach a host that takes the job over. */
+int notes_share(Work *w, const RecordType *type, const void *record) _must_check_;
+
 /* Sets the text with which the job ends if it succeeds. */
 int note_summary(Work *w, char **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
 
@@ -48,6 +51,8 @@ typedef struct EngineNotes {
         const char *failed_checks_of_rollback; /* the same after "dhetcd rollback" */
         const json_t *relayed; /* { ADDRESS: [UNIT] }: the scripts whose output this host's journal has */
         bool trial_failed;
-        bool fencing, fenced; /* a takeover has begun to take the hosts' locks, and has all of them */
+        char *const *lost;        /* the addresses of the hosts that the job goes on without */
+        const char *current_boot; /* recover/overtaken.h */
+        bool fencing, fenced;     /* a takeover has begun to take the hosts' locks, and has all of them */
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

@@ -5,7 +5,6 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "engine/recover/lost-host.h"
 
 int other_job_wait(Work *w, LockQuery ask, void *userdata, char **reterr) {
         uint64_t deadline = now_boot() + w->request->wait_timeout;
@@ -28,10 +27,10 @@ int other_job_wait(Work *w, LockQuery ask, void *userdata, char **reterr) {
 int other_job_can_end(const char *host, const char *job, const char *coordinator, char **reterr) {
         _cleanup_free_ char *open = NULL;
 
-        if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0 || lost_host_is_expected(job))
+        if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0)
                 return 0;
         open = format("%s/%s/open", DHETCD_JOBS_DIR, job);
-        if (open && path_exists(open) == 0) /* a rescue has ended it, which reaches no other host */
+        if (open && path_exists(open) == 0)
                 return fail(
                         reterr, -EBUSY,
                         "%s is still locked by job %s of this host, which has ended. Unlock it: dhetcd doctor --fix",

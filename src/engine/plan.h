@@ -11,6 +11,7 @@
 #include "txn/step.h"
 
 struct Aftermath;
+struct HistoryEntry;
 struct Host;
 struct Work;
 
@@ -47,6 +48,8 @@ typedef struct Plan {
         char *(*missing_after_takeover)(struct Work *w);
         bool (*is_refusal)(const struct Work *w);                                /* as TxnOps has it */
         void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see left-to-do.h */
+        /* Adds to the entry of a job that has gone forward. */
+        int (*describe_entry)(struct Work *w, struct HistoryEntry *entry);
 } Plan;
 
 #define PLAN_STEPS(array) .steps = (array), .n = ELEMENTSOF(array)

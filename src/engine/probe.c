@@ -4,6 +4,7 @@
 
 #include "basic/error.h"
 #include "engine/backup/holders.h"
+#include "engine/history/view-history.h"
 #include "engine/steps/steps.h"
 #include "forecast.h"
 #include "gather.h"
@@ -204,6 +205,10 @@ static int answer_doctor(Work *w, json_t **ret, char **reterr) {
                 return r;
 
         r = gather_logins(w, &v);
+        if (r < 0)
+                return r;
+
+        r = view_gather_sides(w, &v, reterr);
         if (r < 0)
                 return r;
 

@@ -11,6 +11,21 @@
 #include "protocol/roster.h"
 #include "work.h"
 
+RosterHost host_to_record(const Host *h) {
+        return (RosterHost){
+                .address = h->address,
+                .hostname = h->facts.hostname ?: h->hostname,
+                .name = h->name,
+                .number = h->number,
+                .peer_url = h->peer_url,
+                .client_url = h->client_url,
+                .member_id = h->member_id,
+                .member = host_is_member(h),
+                .lost = host_is_lost(h),
+                .leaves = host_leaves(h),
+        };
+}
+
 /* The record borrows from the roster. */
 static int make_record(const Work *w, RosterRecord *ret) {
         RosterHost *hosts = pool_calloc(&ret->pool, w->roster.n_hosts, sizeof(RosterHost));
@@ -22,20 +37,11 @@ static int make_record(const Work *w, RosterRecord *ret) {
         ret->election_timeout_usec = roster_election_timeout(&w->roster);
         ret->baseline = w->roster.baseline;
         ret->decided = w->roster.decided;
+        ret->entry = w->roster.entry;
+        ret->notes = w->roster.notes;
         ret->hosts = hosts;
         FOREACH_HOST (h, w, HOSTS_ALL)
-                hosts[ret->n_hosts++] = (RosterHost){
-                        .address = h->address,
-                        .hostname = h->facts.hostname ?: h->hostname,
-                        .name = h->name,
-                        .number = h->number,
-                        .peer_url = h->peer_url,
-                        .client_url = h->client_url,
-                        .member_id = h->member_id,
-                        .member = host_is_member(h),
-                        .lost = host_is_lost(h),
-                        .leaves = host_leaves(h),
-                };
+                hosts[ret->n_hosts++] = host_to_record(h);
         return 0;
 }
 
@@ -115,6 +121,28 @@ static int add_stored_host(Work *w, const RosterHost *stored) {
         return stored->hostname && !h->hostname ? -ENOMEM : 0;
 }
 
+int work_take_roster(Work *w, const RosterRecord *record, const char *source, char **reterr) {
+        int r;
+
+        if (!record->cluster_id)
+                return fail(reterr, -EBADMSG, "%s is damaged", source);
+        r = roster_set_cluster_id(&w->roster, record->cluster_id);
+        if (r < 0)
+                return r;
+
+        w->roster.decided = record->decided;
+        w->roster.baseline = json_incref((json_t *) record->baseline);
+        w->roster.notes = json_incref((json_t *) record->notes);
+        w->roster.saved_election_usec = record->election_timeout_usec;
+
+        for (size_t i = 0; i < record->n_hosts; i++) {
+                r = add_stored_host(w, record->hosts + i);
+                if (r < 0)
+                        return fail(reterr, r, "%s: host %zu is damaged", source, i + 1);
+        }
+        return work_set_entry(w, record->entry);
+}
+
 int work_load_plan(Work *w, char **reterr) {
         _cleanup_free_ char *path = format("%s/plan.json", w->dir);
         _cleanup_(roster_record_done) RosterRecord record = {};
@@ -125,20 +153,5 @@ int work_load_plan(Work *w, char **reterr) {
                 return fail(reterr, r, "%s does not exist", path);
         if (r < 0)
                 return r;
-        if (!record.cluster_id)
-                return fail(reterr, -EBADMSG, "%s is damaged", path);
-
-        r = roster_set_cluster_id(&w->roster, record.cluster_id);
-        if (r < 0)
-                return r;
-
-        w->roster.decided = record.decided;
-        w->roster.baseline = json_incref((json_t *) record.baseline);
-        w->roster.saved_election_usec = record.election_timeout_usec;
-        for (size_t i = 0; i < record.n_hosts; i++) {
-                r = add_stored_host(w, record.hosts + i);
-                if (r < 0)
-                        return fail(reterr, r, "%s: host %zu is damaged", path, i + 1);
-        }
-        return 0;
+        return work_take_roster(w, &record, path, reterr);
 }

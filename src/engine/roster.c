@@ -29,6 +29,8 @@ void roster_done(Roster *roster) {
                 host_done(roster->hosts + i);
         free(roster->hosts);
         free(roster->cluster_id);
+        free(roster->entry);
+        json_decref(roster->notes);
         json_decref(roster->baseline);
         etcd_members_free(roster->examined);
         *roster = (Roster){};
@@ -213,6 +215,17 @@ int work_set_coordinator(Work *w, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_client_set_coordinator(h->client, own->address) < 0)
                         return -ENOMEM;
+        return 0;
+}
+
+int work_set_entry(Work *w, const char *id) {
+        free(w->roster.entry);
+        w->roster.entry = copy_or_null(id);
+        if (id && !w->roster.entry)
+                return -ENOMEM;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                host_client_set_entry(h->client, id);
         return 0;
 }
 

@@ -57,6 +57,8 @@ typedef struct Roster {
         uint64_t etcd_cluster_id;     /* 0: not known, as in a recovery */
         json_t *baseline;      /* the findings of the preflight (inspect/checks/check.h); NULL: it ran no such checks */
         bool decided;          /* the job goes forward, whoever recovers it; set before any member acts on that */
+        char *entry;           /* of the history, on which the job builds; NULL until it has all its locks */
+        json_t *notes;         /* see notes_share() */
         EtcdMembers *examined; /* the member list that the roster was made from; NULL: no quorum gave one */
 } Roster;
 
@@ -111,6 +113,9 @@ int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reter
 
 /* From now on the calls to the hosts say that this host works on the job. */
 int work_set_coordinator(Work *w, char **reterr) _must_check_;
+
+/* From now on they name this entry of the history, or none. */
+int work_set_entry(Work *w, const char *id) _must_check_;
 
 Host *work_node(const Work *w); /* the one that the present step is for; NULL where it is for the job */
 Host *work_this_host(const Work *w);

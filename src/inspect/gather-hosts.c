@@ -195,6 +195,12 @@ int inspect_related_hosts(const Inspector *in, const View *v, char ***tried, cha
                 if (r < 0)
                         return r;
 
+                STRV_FOREACH (rival, h->facts.history.state.rivals) {
+                        r = add_address(addresses, *rival);
+                        if (r < 0)
+                                return r;
+                }
+
                 r = add_left_out_hosts(in, v, h, tried, addresses);
                 if (r < 0)
                         return r;

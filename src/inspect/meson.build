@@ -19,6 +19,7 @@ inspect_sources = files(
   'checks/check.c',
   'checks/clients.c',
   'checks/config.c',
+  'checks/history.c',
   'checks/hosts.c',
   'checks/members.c',
   'checks/nights.c',

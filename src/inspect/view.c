@@ -41,6 +41,10 @@ void view_hosts_done(View *v) {
 }
 
 void view_done(View *v) {
+        for (size_t i = 0; i < v->n_sides; i++) {
+                strv_free(v->sides[i].members);
+                free(v->sides[i].last_entry);
+        }
         view_cluster_done(&v->cluster);
         view_hosts_done(v);
         free(TAKE_PTR(v->installer_dir));

@@ -91,6 +91,8 @@ typedef struct ViewHost {
         HostRole role; /* in the job */
         bool changed;  /* before a rollback: its files have changed since the job */
 
+        bool misses_entries; /* another host has entries of the history that this one has to catch up with */
+
         HostFacts facts; /* without an answer: `error` */
         char *error;
         int error_code;
@@ -110,12 +112,22 @@ typedef struct ViewScratch {
         bool members_refuse_clients; /* the same holds for the certificates of the new nodes' clients */
 } ViewScratch;
 
+/* One side of a split. */
+typedef struct ViewSide {
+        char **members;         /* the addresses of those that answer */
+        char *last_entry;       /* of its history, in words; NULL: it has none */
+        int64_t revision, keys; /* -1: unknown */
+        bool serves;
+} ViewSide;
+
 typedef struct View {
         uint64_t now;    /* CLOCK_REALTIME */
         bool after_undo; /* the hosts' files and roles are as the rollback of the job would leave them */
         ViewCluster cluster;
         ViewHost *hosts;
         size_t n_hosts;
+        ViewSide sides[4];
+        size_t n_sides;                /* 0: the cluster is not split */
         const ViewScratch *scratch;    /* NULL: the new nodes run in no scratch cluster */
         char *installer_dir;           /* the folder of the vendor's installer; NULL: not known */
         bool installer_cnf_is_current; /* the cluster.cnf in that folder already names the members */

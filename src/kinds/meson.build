@@ -12,6 +12,7 @@ kind_names = [
   'defrag',
   'renew',
   'restore',
+  'abandon',
   'prune-data',
   'verify-backup',
   'backup',

@@ -5,15 +5,6 @@
 #include "basic/json-util.h"
 
 /* clang-format off */
-DEFINE_RECORD(PortFacts, port_facts,
-        FIELD(chain),
-        FIELD(anchor),
-        FIELD(trust));
-
-DEFINE_RECORD(TlsFacts, tls_facts,
-        FIELD_RECORD(client, port_facts),
-        FIELD_RECORD(peer, port_facts));
-
 DEFINE_RECORD(CertificateFacts, certificate_facts,
         FIELD(file, .required = true),
         FIELD(not_before_usec),
@@ -64,6 +55,9 @@ DEFINE_RECORD(HostFacts, host_facts,
         FIELD(origin.kind),
         FIELD(origin.usec, .empty = EMPTY_OMIT),
         FIELD(origin.left_out, .empty = EMPTY_OMIT),
+        FIELD_RECORD(history, history_status),
+        FIELD(left_by),
+        FIELD_RECORD(unfinished, unfinished),
         FIELD(lock.job),
         FIELD(lock.coordinator),
         FIELD(vendor_scripts),
@@ -125,15 +119,6 @@ DEFINE_RECORD(HostFacts, host_facts,
         FIELD(root_client_lacks, .empty = EMPTY_OMIT),
         FIELD_LIST(authority_files, certificate_facts, .empty = EMPTY_OMIT));
 /* clang-format on */
-
-TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool) {
-        const json_t *json = pool_take_json(pool, tls_facts_write(from));
-        TlsFacts *copy = pool_calloc(pool, 1, sizeof(TlsFacts));
-
-        if (!copy || record_read(tls_facts_type(), json, pool, copy, NULL) < 0)
-                return NULL;
-        return copy;
-}
 
 int host_facts_copy(const HostFacts *from, HostFacts *to) {
         _cleanup_json_ json_t *json = host_facts_write(from);

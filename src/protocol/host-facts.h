@@ -9,22 +9,7 @@
 
 #include "basic/record.h"
 #include "catalog.h"
-
-/* The certificates of one port of a member, as PEM. */
-typedef struct PortFacts {
-        const char *chain;  /* cert-file; "" with auto-tls, or if it cannot be read */
-        const char *anchor; /* a CA that verifies the chain, or "" */
-        const char *trust;  /* trusted-ca-file; NULL: config.yaml names none */
-} PortFacts;
-DECLARE_RECORD_PART(PortFacts, port_facts);
-
-typedef struct TlsFacts {
-        Pool *pool;
-        PortFacts client, peer;
-} TlsFacts;
-DECLARE_RECORD(TlsFacts, tls_facts);
-
-TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool); /* NULL on OOM */
+#include "history-entry.h"
 
 typedef struct CertificateFacts {
         const char *file;
@@ -81,11 +66,14 @@ typedef struct HostFacts {
                 int64_t free_bytes;
                 bool with_data;
         } backup_directory;
-        struct { /* the newest rescue or restore of this host's member; disk/origin.h */
+        struct { /* the last rescue or restore of its history */
                 const char *job, *kind;
                 int64_t usec;
                 char *const *left_out;
         } origin;
+        HistoryStatus history;
+        const char *left_by; /* the job with which it has left the cluster, by its history */
+        const Unfinished *unfinished;
         bool state_with_data; /* dhetcd's state is on the file system of etcd's data */
         struct {
                 const char *job, *coordinator; /* NULL: this host is not locked */
@@ -148,7 +136,7 @@ typedef struct HostFacts {
 
         /* Of Examine alone. */
         char *const *journal;      /* the newest lines of dh-etcd, of a day at most */
-        const JobFacts *open_jobs; /* of this host, that have not ended everywhere */
+        const JobFacts *open_jobs; /* of this host, that have not ended */
         size_t n_open_jobs;
         struct { /* the newest good one of this host */
                 const char *job;

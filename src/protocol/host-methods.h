@@ -24,6 +24,9 @@ typedef enum MethodFlags {
         X(Unlock, unlock, 0)                                                                                           \
         X(Recall, recall, METHOD_INSPECTS)                                                                             \
         X(TakeLock, take_lock, 0)                                                                                      \
+        X(ReadHistory, read_history, METHOD_INSPECTS)                                                                  \
+        X(WriteHistory, write_history, METHOD_LARGE)                                                                   \
+        X(NoteHistory, note_history, 0)                                                                                \
         X(Standby, standby, METHOD_LOCKED)                                                                             \
         X(Deliver, deliver, METHOD_LOCKED | METHOD_LARGE)
 

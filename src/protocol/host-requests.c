@@ -13,6 +13,7 @@ DEFINE_RECORD(HostCall, host_call,
         FIELD(job),
         FIELD(step),
         FIELD(by),
+        FIELD(entry),
         FIELD(timeout, .empty = EMPTY_OMIT),
         FIELD(part.offset, .empty = EMPTY_OMIT),
         FIELD(part.total, .empty = EMPTY_OMIT),
@@ -32,6 +33,26 @@ DEFINE_RECORD(UnlockRequest, unlock_request,
 DEFINE_RECORD(TakeLockRequest, take_lock_request,
         FIELD(from),
         FIELD(coordinator));
+
+DEFINE_RECORD(ReadHistoryRequest, read_history_request,
+        FIELD(from));
+
+DEFINE_RECORD(WriteHistoryRequest, write_history_request,
+        FIELD(expect, .required = true),
+        FIELD(result, .required = true),
+        FIELD(keep),
+        FIELD(lines, .required = true),
+        FIELD(quiet));
+
+DEFINE_RECORD(NoteHistoryRequest, note_history_request,
+        FIELD(expect, .required = true),
+        FIELD(failure),
+        FIELD(heard, .empty = EMPTY_OMIT),
+        FIELD(served_without, .empty = EMPTY_OMIT),
+        FIELD(rivals, .empty = EMPTY_OMIT),
+        FIELD(caught_up),
+        FIELD(in_line),
+        FIELD(wake));
 
 DEFINE_RECORD(DeliverRequest, deliver_request,
         FIELD(package),
@@ -169,6 +190,7 @@ json_t *host_request_identity(const json_t *request) {
 
         host_call_drop_private(copy);
         (void) json_object_del(copy, "by");
+        (void) json_object_del(copy, "entry");
         (void) json_object_del(copy, "timeout");
         return copy;
 }

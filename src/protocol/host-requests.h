@@ -22,8 +22,9 @@
 
 typedef struct HostCall {
         const char *job, *step;
-        const char *by;   /* the address of the job's host */
-        uint64_t timeout; /* microseconds for the call's scripts and units; 0: the default */
+        const char *by;    /* the address of the job's host */
+        const char *entry; /* the ID of the last entry of the history that the job builds on */
+        uint64_t timeout;  /* microseconds for the call's scripts and units; 0: the default */
         struct {
                 uint64_t offset;
                 uint64_t total; /* the size of a file that is sent */
@@ -65,6 +66,31 @@ typedef struct TakeLockRequest {
         char *const *from; /* the addresses of the hosts that are lost */
         const char *coordinator;
 } TakeLockRequest;
+
+typedef struct ReadHistoryRequest {
+        Pool *pool;
+        unsigned from; /* the number of the first entry that is wanted; 0: none */
+} ReadHistoryRequest;
+
+/* Unless the request's job has locked the host, the result must take the place of the host's history by the rules. */
+typedef struct WriteHistoryRequest {
+        Pool *pool;
+        const char *expect, *result; /* the IDs of the last entry, before and after */
+        unsigned keep;               /* so many entries stay */
+        const char *lines;
+        bool quiet; /* the caller is the host's own dhetcd-history.service */
+} WriteHistoryRequest;
+
+/* Changes the members of HistoryState that are not NULL here. */
+typedef struct NoteHistoryRequest {
+        Pool *pool;
+        const char *expect;
+        const char *failure;
+        char *const *heard, *const *served_without, *const *rivals;
+        bool caught_up;
+        bool in_line; /* dhetcd-history.service has nothing left to do */
+        bool wake;    /* it is started, unless it runs */
+} NoteHistoryRequest;
 
 /* A package or, from dhetcd 1.1, a part of a backup, as Base64. */
 typedef struct DeliverRequest {
@@ -191,8 +217,8 @@ typedef struct RenewRequest {
  *   stage           restores the delivered backup beside the present data
  *   block, unblock  keeps dh-etcd from being started, or allows it again
  *   swap            stops dh-etcd, and puts the staged data in place of the present data
- *   finish          records the job as the origin of this host's data, after which it cannot be undone
- *   start           finishes, unblocks and starts, if this host's copy of the plan says "decided" */
+ *   finish          makes the swap final
+ *   start           finishes, unblocks and starts, if this host has the job's decision */
 typedef struct RestoreRequest {
         Pool *pool;
         const char *action;
@@ -201,7 +227,7 @@ typedef struct RestoreRequest {
         int64_t bump;                         /* by how much the revision is raised */
         bool keep_used;                       /* an undo keeps restored data on which etcd has run */
 
-        const char *kind;      /* for "finish" and "start": of the job */
+        const char *kind;      /* for "finish" and "start" on a host of 1.1.0: of the job */
         char *const *left_out; /* the addresses of the members that take no part */
 } RestoreRequest;
 
@@ -273,6 +299,9 @@ typedef struct FetchCopyRequest {
         X(Lock, lock)                                                                                                  \
         X(Unlock, unlock)                                                                                              \
         X(TakeLock, take_lock)                                                                                         \
+        X(ReadHistory, read_history)                                                                                   \
+        X(WriteHistory, write_history)                                                                                 \
+        X(NoteHistory, note_history)                                                                                   \
         X(Deliver, deliver)                                                                                            \
         X(Describe, describe)                                                                                          \
         X(ScriptOutput, script_output)                                                                                 \

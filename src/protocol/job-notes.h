@@ -51,5 +51,6 @@ typedef struct JobNotes {
         const VoterCount *voter_history;
         size_t n_voter_history;
         const TakeoverNote *takeover;
+        const char *ended_by; /* the rescue or restore of another host that has ended the job */
 } JobNotes;
 DECLARE_RECORD_PART(JobNotes, job_notes);

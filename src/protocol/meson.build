@@ -5,6 +5,8 @@ protocol_sources = files(
   'cluster-status.c',
   'finding.c',
   'forecast.c',
+  'history-change.c',
+  'history-entry.c',
   'host-answers.c',
   'host-facts.c',
   'host-requests.c',
@@ -20,6 +22,7 @@ protocol_sources = files(
   'roster.c',
   'schedule.c',
   'survey.c',
+  'tls-facts.c',
   'trial.c',
 )
 protocol_needs = [basic]

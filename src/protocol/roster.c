@@ -20,6 +20,8 @@ DEFINE_RECORD(RosterRecord, roster_record,
         FIELD(election_timeout_usec),
         FIELD(baseline),
         FIELD_LIST(hosts, roster_host),
+        FIELD(entry),
+        FIELD(notes),
         FIELD(decided, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(PortablePlan, portable_plan,

@@ -24,7 +24,9 @@ typedef struct RosterRecord {
         const json_t *baseline; /* { KEY: true }: the findings from before the job */
         const RosterHost *hosts;
         size_t n_hosts;
-        bool decided; /* the job goes forward, whoever recovers it */
+        bool decided;        /* the job goes forward, whoever recovers it */
+        const char *entry;   /* of the history, on which the job builds; NULL until it has all its locks */
+        const json_t *notes; /* those of the job's notes that a host needs to take it over */
 } RosterRecord;
 DECLARE_RECORD(RosterRecord, roster_record);
 

@@ -28,9 +28,10 @@
 struct HostClient {
         char *address;
         bool local;
-        char **command;    /* ssh's; NULL for the local bus */
-        char *coordinator; /* who works on the transactions of the calls; NULL: it is not said */
-        char *unusable;    /* why there can be no ssh command; every call says so */
+        char **command;            /* ssh's; NULL for the local bus */
+        char *coordinator;         /* who works on the transactions of the calls; NULL: it is not said */
+        char entry[ENTRY_ID_SIZE]; /* "": the calls name none */
+        char *unusable;            /* why there can be no ssh command; every call says so */
         int cancel_fd;
         HostUnreachableHandler on_unreachable; /* or NULL */
         void *on_unreachable_userdata;
@@ -93,6 +94,14 @@ int host_client_set_coordinator(HostClient *h, const char *coordinator) {
         free(h->coordinator);
         h->coordinator = copy;
         return 0;
+}
+
+const char *host_client_coordinator(const HostClient *h) {
+        return h->coordinator;
+}
+
+void host_client_set_entry(HostClient *h, const char *id) {
+        (void) snprintf(h->entry, sizeof(h->entry), "%s", id ?: "");
 }
 
 static int connect_host(HostClient *h) {
@@ -445,7 +454,8 @@ int host_client_call_bytes(HostClient *h, const char *method, json_t *request, H
         _cleanup_free_ char *text = NULL;
         int r;
 
-        if (!request || host_call_add(request, &(HostCall){ .by = h->coordinator }) < 0)
+        if (!request ||
+            host_call_add(request, &(HostCall){ .by = h->coordinator, .entry = *h->entry ? h->entry : NULL }) < 0)
                 return -ENOMEM;
         text = json_to_text(request, JSON_COMPACT);
         if (!text)

@@ -55,6 +55,9 @@ typedef void (*HostUnreachableHandler)(void *userdata, const char *address, uint
 void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata);
 /* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
+const char *host_client_coordinator(const HostClient *h);
+/* Sets the entry of the history on which the calls build, or NULL. They fail with -ESTALE on a host that is further. */
+void host_client_set_entry(HostClient *h, const char *id);
 
 /* Each call is the method of that name. host-requests.h has the arguments, and host-answers.h the answers. */
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # Connections to hosts, by ssh and D-Bus.
 remote_sources = files(
+  'history-calls.c',
   'host-call.c',
   'host-client.c',
   'host-connection.c',

@@ -3,8 +3,8 @@
 /* dhetcd-worker: drives one job. "run" is the main process of dhetcd-job-ID.service, "recover" its
  * ExecStopPost=: PID 1 itself starts the rollback when the first dies of anything. What ended as stuck is left alone by
  * it; "retry" takes it up again, for so many seconds (0: as long as the configuration says), perhaps without a host.
- * SIGTERM means: roll back, then end. "follow" brings hosts that were lost to the end that the job had
- * without them, and "watch" waits for those hosts too. "prove" runs a throwaway etcd on a backup. "probe" changes
+ * SIGTERM means: roll back, then end. "history" exchanges the cluster's history with other
+ * hosts, and brings this one in line. "prove" runs a throwaway etcd on a backup. "probe" changes
  * nothing, and is the main process of dhetcd-probe-ID.service; "elect" is that of dhetcd-etcd-election.service.
  *
  * Exit status: 0 succeeded, 1 refused, failed or not begun, 10 rolled back, 11 stuck. */
@@ -16,9 +16,9 @@
 
 #include "basic/error.h"
 #include "election.h"
+#include "engine/history/keeper.h"
 #include "engine/probe.h"
 #include "engine/recover/job-recover.h"
-#include "engine/recover/lost-host.h"
 #include "engine/recover/revert.h"
 #include "engine/recover/takeover.h"
 #include "engine/window.h"
@@ -41,7 +41,7 @@ enum {
 #define PAUSE (5 * USEC_PER_SEC)
 #define SECONDS_MAX 86400UL
 
-typedef enum Verb { RUN, RECOVER, RETRY, REVERT, FOLLOW, WATCH, _VERB_MAX } Verb;
+typedef enum Verb { RUN, RECOVER, RETRY, REVERT, _VERB_MAX } Verb;
 
 static int exit_status(TxnState state) {
         switch (state) {
@@ -109,7 +109,7 @@ static int open_cancel_fd(void) {
 
 /* A verb, a job, and with "retry" a number of seconds and perhaps the address of a host. */
 static int parse_arguments(int argc, char *argv[], Verb *ret, uint64_t *ret_budget) {
-        static const char *const names[_VERB_MAX] = { "run", "recover", "retry", "revert", "follow", "watch" };
+        static const char *const names[_VERB_MAX] = { "run", "recover", "retry", "revert" };
         unsigned long seconds = 0;
         char *end = NULL;
 
@@ -130,6 +130,7 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
         const Recovery how = {
                 .limits = { .recover_usec = budget ?: w->config->recover_budget_usec, .pause_usec = PAUSE },
                 .retry = verb == RETRY,
+                .by_operator = verb == RETRY && budget == 0,
                 .without = without,
         };
         int r, taken;
@@ -140,10 +141,6 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
         (void) sd_notify(0, "READY=1");
 
         switch (verb) {
-        case FOLLOW:
-        case WATCH:
-                *ret = TXN_SUCCEEDED;
-                return job_follow_hosts(w, verb == WATCH, reterr);
         case RUN:
                 r = run_job(w, ret, reterr);
                 break;
@@ -156,12 +153,10 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
         if (r != -ESTALE && (r < 0 || *ret != TXN_STUCK))
                 return r;
 
-        taken = job_accept_takeover(w, &how, ret, reterr);
+        taken = job_accept_takeover(w, &how, /* fenced= */ r == -ESTALE, ret, reterr);
         if (taken != 0)
                 return taken;
 
-        if (r >= 0)
-                lost_host_stop_left_out(w);
         return r;
 }
 
@@ -176,6 +171,20 @@ static int prove_and_report(const char *dir, int cancel_fd) {
         }
 
         return EXIT_SUCCESS;
+}
+
+static int keep_history(void) {
+        _cleanup_close_ int cancel_fd = open_cancel_fd();
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = history_keep(plan_find, cancel_fd, &why);
+        if (r >= 0 || r == -ECANCELED || r == -ESHUTDOWN)
+                return EXIT_SUCCESS;
+
+        log_event(EVENT_WORKER_FAILED, LOG_ERR, &(EventContext){ .error = r },
+                  "The cluster's history could not be exchanged: %s", error_text(why, r));
+        return EXIT_STUCK;
 }
 
 /* Nothing is changed; the answer is one line of JSON for the daemon. */
@@ -235,6 +244,7 @@ static int list_failpoints(void) {
                 for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
                         printf("%s:%s\n", kind->name, line);
         }
+        history_failpoints(stdout);
         return EXIT_SUCCESS;
 }
 #endif
@@ -252,6 +262,10 @@ int main(int argc, char *argv[]) {
         if (argc == 2 && streq(argv[1], "failpoints"))
                 return list_failpoints();
 #endif
+        if (argc == 2 && streq(argv[1], "history"))
+                return keep_history();
+        if (argc == 3 && (streq(argv[1], "follow") || streq(argv[1], "watch"))) /* by a dhetcdd of 1.1.0 */
+                return EXIT_SUCCEEDED;
         if (argc == 2 && streq(argv[1], "checks"))
                 return list_checks();
         if (argc == 3 && streq(argv[1], "probe")) {
@@ -271,7 +285,8 @@ int main(int argc, char *argv[]) {
                 return EXIT_REFUSED;
         }
         if (parse_arguments(argc, argv, &verb, &budget) < 0) {
-                fprintf(stderr, "Usage: dhetcd-worker run|recover|revert|follow|watch JOB\n"
+                fprintf(stderr, "Usage: dhetcd-worker run|recover|revert JOB\n"
+                                "       dhetcd-worker history\n"
                                 "       dhetcd-worker retry JOB [SECONDS [ADDRESS]]\n"
                                 "       dhetcd-worker probe REQUEST\n"
                                 "       dhetcd-worker prove DIRECTORY\n"
@@ -286,10 +301,8 @@ int main(int argc, char *argv[]) {
                 return EXIT_STUCK;
 
         cancel_fd = open_cancel_fd();
-        if (verb != WATCH)
-                inhibit_shutdown();
-        r = work_load(argv[2], plan_find, verb == RECOVER || verb == RETRY || verb == FOLLOW ? -1 : cancel_fd, &w,
-                      &why);
+        inhibit_shutdown();
+        r = work_load(argv[2], plan_find, verb == RECOVER || verb == RETRY ? -1 : cancel_fd, &w, &why);
         if (r >= 0)
                 r = work(w, verb, budget, argc == 5 ? argv[4] : NULL, &state, &why);
         if (r < 0) {

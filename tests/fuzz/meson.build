@@ -14,6 +14,7 @@ if get_option('fuzz')
     'config-yaml' : [[], disk, []],
     'endpoints' : [[], disk, []],
     'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer']],
+    'history' : [[], disk, []],
     'installer-output' : [[], disk, []],
     'job' : [['../../src/dhetcdd/job.c'], kinds, []],
     'known-hosts' : [[], remote, []],

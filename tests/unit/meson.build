@@ -26,6 +26,7 @@ else
     'forecast' : [[], kinds],
     'fs' : [[], basic],
     'grpc' : [['fake-grpc-server.c'], [etcd, libssl]],
+    'history' : [['../../src/dhetcdd/history-import.c'], kinds],
     'host-connection' : [[], [remote, declare_dependency(link_args : '-Wl,--wrap=sd_bus_start')]],
     'host-facts' : [[], protocol],
     'host-history' : [[], [txn, protocol]],

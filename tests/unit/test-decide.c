@@ -25,32 +25,31 @@ static TxnRecords *make_log(const char *types) {
         return records;
 }
 
-static void test_course_and_end(void **state) {
+static void test_course(void **state) {
         static const struct {
                 const char *log;
                 Course course, on_retry;
-                JobEnd end;
         } table[] = {
-                { "", COURSE_TRANSACTION, COURSE_TRANSACTION, END_BACK },
-                { "intent", COURSE_TRANSACTION, COURSE_TRANSACTION, END_BACK },
-                { "intent commit", COURSE_TRANSACTION, COURSE_TRANSACTION, END_FORWARD },
-                { "intent undo =stuck", COURSE_NOTHING, COURSE_TRANSACTION, END_BACK },
-                { "intent undo back =rolled-back", COURSE_NOTHING, COURSE_NOTHING, END_BACK },
-                { "commit =stuck", COURSE_NOTHING, COURSE_TRANSACTION, END_FORWARD },
-                { "commit =succeeded", COURSE_NOTHING, COURSE_NOTHING, END_FORWARD },
-                { "commit =failed", COURSE_NOTHING, COURSE_NOTHING, END_FORWARD },
-                { "commit =succeeded probe", COURSE_REVERT_CHECK, COURSE_REVERT_CHECK, END_FORWARD },
-                { "commit =succeeded probe =stuck", COURSE_NOTHING, COURSE_REVERT_CHECK, END_FORWARD },
-                { "commit =succeeded probe revert-refused", COURSE_NOTHING, COURSE_NOTHING, END_FORWARD },
-                { "commit =succeeded probe revert undo back", COURSE_TRANSACTION, COURSE_TRANSACTION, END_BACK },
-                { "commit =succeeded probe revert undo back =failed", COURSE_NOTHING, COURSE_NOTHING, END_BACK },
+                { "", COURSE_TRANSACTION, COURSE_TRANSACTION },
+                { "intent", COURSE_TRANSACTION, COURSE_TRANSACTION },
+                { "intent commit", COURSE_TRANSACTION, COURSE_TRANSACTION },
+                { "intent undo =stuck", COURSE_NOTHING, COURSE_TRANSACTION },
+                { "intent undo back =rolled-back", COURSE_NOTHING, COURSE_NOTHING },
+                { "commit =stuck", COURSE_NOTHING, COURSE_TRANSACTION },
+                { "commit =succeeded", COURSE_NOTHING, COURSE_NOTHING },
+                { "commit =failed", COURSE_NOTHING, COURSE_NOTHING },
+                { "commit =succeeded probe", COURSE_REVERT_CHECK, COURSE_REVERT_CHECK },
+                { "commit =succeeded probe =stuck", COURSE_NOTHING, COURSE_REVERT_CHECK },
+                { "commit =succeeded probe revert-refused", COURSE_NOTHING, COURSE_NOTHING },
+                { "commit =succeeded probe revert undo back", COURSE_TRANSACTION, COURSE_TRANSACTION },
+                { "commit =succeeded probe revert undo back =failed", COURSE_NOTHING, COURSE_NOTHING },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(txn_records_freep) TxnRecords *log = make_log(table[i].log);
 
                 if (choose_course(log, /* retry= */ false) != table[i].course ||
-                    choose_course(log, /* retry= */ true) != table[i].on_retry || choose_end(log) != table[i].end)
+                    choose_course(log, /* retry= */ true) != table[i].on_retry)
                         fail_msg("wrong decision for: %s", table[i].log);
         }
 }
@@ -93,7 +92,7 @@ static void test_takeover_verdict(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_course_and_end),
+                cmocka_unit_test(test_course),
                 cmocka_unit_test(test_takeover_verdict),
         };
 

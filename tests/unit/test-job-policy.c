@@ -192,11 +192,7 @@ static void test_recover_all(void **state) {
                 assert_int_equal(job_queue_may_retry(&q), !job_state_is_open(other->state));
 
         other->state = JOB_RUNNING;
-        assert_null(job_follow_verb(stuck));
-        assert_null(job_follow_verb(other));
         stuck->state = other->state = JOB_SUCCEEDED;
-        assert_string_equal(job_follow_verb(stuck), "follow");
-        assert_string_equal(job_follow_verb(other), "watch");
 }
 
 static void test_rollback(void **state) {

@@ -186,6 +186,10 @@ void fixture_view(json_t *description, View *ret) {
         };
         assert_true(c->list && c->members && c->strangers && ret->hosts);
         c->list->cluster_id = CLUSTER_ID;
+        if (json_get_string(description, "side")) {
+                ret->sides[ret->n_sides++] = (ViewSide){ .revision = 7, .keys = -1 };
+                assert_int_equal(strv_append(&ret->sides[0].members, json_get_string(description, "side")), 0);
+        }
         if (json_get_string(description, "stranger"))
                 c->strangers[c->n_strangers++] =
                         (ViewStranger){ strdup(json_get_string(description, "stranger")), 0xc2, 0xb1 };

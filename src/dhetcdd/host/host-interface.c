@@ -2,6 +2,7 @@
 
 /* The interface org.dhetcd1.Host: all that is declared in protocol/host-methods.h. */
 
+#include "history-methods.h"
 #include "host-operation.h"
 #include "systemd/vtable.h"
 
@@ -29,6 +30,8 @@ static const HostMethod *find_bus_method(const char *name) {
 /* Of their processes. */
 static const char *const within[][2] = {
         { "Lock", "planned" },
+        { "WriteHistory", "noted" },
+        { "WriteHistory", "written" },
         { "Unlock", "outcome" },
         { "Unlock", "released" },
         { "ManageBackups", "received" },
@@ -99,7 +102,12 @@ static int check_lock(HostOperation *op) {
                 op->answer = changed_answer_write(&(ChangedAnswer){});
                 return op->answer ? 1 : -ENOMEM;
         }
-        return r < 0 ? r : 0;
+        if (r < 0)
+                return r;
+
+        if ((op->method->flags & METHOD_CHANGES) || op->method->run == host_do_lock)
+                return history_check_caller(op);
+        return 0;
 }
 
 /* Takes the operation over and answers the message, now or later. */

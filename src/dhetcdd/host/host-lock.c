@@ -8,6 +8,7 @@
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
+#include "disk/history/history.h"
 #include "host-operation.h"
 #include "systemd/stopped-member.h"
 
@@ -242,7 +243,7 @@ int host_do_take_lock(HostOperation *op) {
                 .locked = ours || (known && !outcome),
                 .outcome = outcome,
                 .revert = ours && kept.revert,
-                .decided = kept.plan.decided,
+                .decided = kept.plan.decided || history_has_decision(op->job),
         });
         if (!op->answer)
                 return -ENOMEM;

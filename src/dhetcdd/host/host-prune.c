@@ -6,6 +6,7 @@
 
 #include "basic/config.h"
 #include "basic/fs.h"
+#include "disk/history/history.h"
 #include "host-history.h"
 #include "host-operation.h"
 #include "protocol/method-files.h"
@@ -71,16 +72,52 @@ static int forget_unfinished(const char *job, char **reterr) {
         return snapshot_remove_unfinished(snapshots, reterr);
 }
 
-void host_prune(HostService *h, const char *released) {
+/* The package of a job that has left something unfinished is kept for the job that finishes it. */
+static int keep_package(const char *job, char **reterr) {
+        _cleanup_free_ char *package = format("%s/%s/" PACKAGE_FOLDER "/" PACKAGE_NAME, DHETCD_HOST_DIR, job);
+        _cleanup_(history_done) History h = {};
+        int r = 0;
+
+        if (!package)
+                return -ENOMEM;
+        if (history_load(HISTORY_PATH, &h, NULL) < 0 || h.n == 0)
+                return 0;
+
+        if (!h.last.unfinished)
+                r = unlink_durable(UNFINISHED_PACKAGE);
+        else if (streq(h.last.unfinished->job, job) && path_exists(package) > 0)
+                r = rename_durable(package, UNFINISHED_PACKAGE);
+        if (r < 0)
+                return fail(reterr, r, UNFINISHED_PACKAGE " cannot be updated: %s", strerror(-r));
+        return 0;
+}
+
+static int prune(HostService *h, const char *released, char **reterr) {
         _cleanup_strv_ char **old = NULL;
+        int r;
+
+        if (released) {
+                r = keep_package(released, reterr);
+                if (r < 0)
+                        return r;
+
+                r = forget_unfinished(released, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = find_old(&old, reterr);
+        if (r < 0)
+                return r;
+
+        return forget_old(h, old, reterr);
+}
+
+void host_prune(HostService *h, const char *released) {
         _cleanup_free_ char *why = NULL;
         int r;
 
-        r = released ? forget_unfinished(released, &why) : 0;
-        if (r >= 0)
-                r = find_old(&old, &why);
-        if (r >= 0)
-                r = forget_old(h, old, &why);
+        r = prune(h, released, &why);
         if (r < 0)
                 log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .error = r },
                           "The files of old jobs could not be removed from this host: %s", error_text(why, r));

@@ -8,7 +8,6 @@
 #include "basic/time-of-day.h"
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/job-steps.h"
-#include "lost-hosts.h"
 #include "prune.h"
 #include "run.h"
 #include "schedules.h"
@@ -38,6 +37,7 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
         lock = job_view_find_step(scratch, "lock");
         result->skipped_lock = lock && streq(lock->state, "skipped");
         result->summary = notes.summary;
+        result->displaced = notes.ended_by;
         result->went_back = txn_went_back(records);
 }
 
@@ -141,8 +141,6 @@ static void advance(Dispatcher *d, Job *j) {
 
         if (!begun && end_behind_stuck(s, j))
                 return;
-        if (!begun)
-                follow_lost_hosts(s); /* it may be about such a host */
         text = present_text(j);
         store_set_job(s, j, JOB_RUNNING, text ?: "running");
         r = job_run_begin(s, j, on_run_ended, d, &d->run);

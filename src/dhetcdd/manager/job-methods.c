@@ -5,9 +5,9 @@
 #include "basic/error.h"
 #include "basic/event.h"
 #include "caller.h"
+#include "dhetcdd/host/history-methods.h"
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/v0/v0-records.h"
-#include "lost-hosts.h"
 #include "reply.h"
 #include "takeover.h"
 #include "transitions.h"
@@ -227,7 +227,7 @@ int manager_method_recover_job(sd_bus_message *message, void *userdata, sd_bus_e
 }
 
 /* For dhetcd-recover.service: what is stuck is tried again for a short while, unless another job, a rescue perhaps, is
- * at work; and hosts that a job has ended without are probed. What is open goes on by itself. The answer is all
+ * at work; and the history is exchanged with the other hosts. What is open goes on by itself. The answer is all
  * that is worth waiting for. */
 int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_handler_t self, char ***ret_running,
                         sd_bus_error *error) {
@@ -252,7 +252,7 @@ int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_hand
         for (size_t i = 0; i < m->store.queue.n; i++)
                 if (retry && m->store.queue.jobs[i]->state == JOB_STUCK)
                         job_request_recovery(&m->store, m->store.queue.jobs[i], /* retry= */ true, NULL);
-        follow_lost_hosts(&m->store);
+        history_wake(m->store.bus);
         for (size_t i = 0; i < m->store.queue.n; i++)
                 if (m->store.queue.jobs[i]->state == JOB_RUNNING &&
                     strv_append(&running, m->store.queue.jobs[i]->id) < 0)

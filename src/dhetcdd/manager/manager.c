@@ -43,6 +43,7 @@ static const sd_bus_vtable manager_vtable[] = {
         METHOD("TakeOver", "s", ARG(job), "", , manager_method_take_over),
         METHOD("RecoverAll", "", , "s", ARG(json), manager_method_recover_all),
         METHOD("ListJobs", "", , "s", ARG(json), manager_method_list_jobs),
+        METHOD("GetHistory", "", , "s", ARG(json), manager_method_get_history),
         METHOD("GetJob", "s", ARG(job), "s", ARG(json), manager_method_get_job),
         METHOD("GetChanges", "s", ARG(job), "s", ARG(json), manager_method_get_changes),
         SIGNAL("JobChanged", "sss", ARG(job) ARG(state) ARG(text)),

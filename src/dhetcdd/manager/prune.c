@@ -26,10 +26,6 @@ bool prune_jobs(JobStore *s) {
 
                 if (n >= PRUNED_AT_ONCE)
                         return true;
-                if (j->kind->leaves_out && job_has_lost_hosts(j, s->dir) != 0) {
-                        j->kept = true;
-                        continue;
-                }
                 r = job_check_records(j, s->dir, &why);
                 if (r < 0) {
                         log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = j->id, .error = r },

@@ -4,7 +4,6 @@
 
 #include "basic/error.h"
 #include "basic/event.h"
-#include "lost-hosts.h"
 #include "units.h"
 
 static const struct {
@@ -37,8 +36,6 @@ void job_end(JobStore *s, Job *j, JobState state, const char *text) {
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 start_notify_unit(s->bus, j);
         store_set_job(s, j, state, text);
-        if (j->kind->leaves_out)
-                follow_lost_hosts(s);
         store_wake(s);
 }
 

@@ -31,9 +31,6 @@ static int worker_message(sd_bus *bus, const char *what, const char *id, Transie
 static char *describe_unit(const Job *j, const char *verb) {
         _cleanup_free_ char *what = NULL;
 
-        if (streq(verb, "watch"))
-                return format("Waiting for the hosts that job %s left out", j->id);
-
         if (streq(verb, "run")) {
                 what = job_title(j->kind, j->nodes);
                 return what ? format("%s (job %s)", what, j->id) : NULL;
@@ -72,13 +69,8 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
                 /* A rollback at shutdown needs these. With dh-etcd.service among them, a restart of etcd would wait for
                  * the stop of the unit that asks for it. */
                 .after = (const char *const[]){ "network.target", "dbus.service", NULL },
-                .detached = streq(verb, "watch") || streq(verb, "follow"),
                 .writable = (char *[]){ (char *) DHETCD_STATE_DIR, (char *) "-" UNIT_IO_DIR, backups, NULL },
         };
-
-        /* The worker that waits for members that were left out is not the job's own: that has ended. */
-        if (streq(verb, "watch"))
-                return worker_message(bus, "watch", j->id, u, ret);
 
         /* PID 1 itself starts the recovery when the worker dies of anything, SIGKILL included. */
         u.stop_argv = (const char *const[]){ worker, "recover", j->id, NULL };

@@ -2,8 +2,10 @@
 
 #include "view-methods.h"
 
+#include "basic/error.h"
 #include "basic/names.h"
 #include "basic/record-array.h"
+#include "dhetcdd/history-list.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/other-jobs.h"
 #include "dhetcdd/v0/v0-records.h"
@@ -146,4 +148,27 @@ int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_e
                 return r;
         text = job_changes(j, m->store.dir);
         return text ? sd_bus_reply_method_return(message, "s", text) : -ENOMEM;
+}
+
+int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(history_done) History history = {};
+        _cleanup_json_ json_t *list = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = manager_ask_to_inspect(userdata, message, manager_method_get_history, error);
+        if (r != 0)
+                return r;
+
+        r = history_load(HISTORY_PATH, &history, &why);
+        if (r < 0)
+                return sd_bus_error_setf(error, DHETCD_ERROR_FAILED,
+                                         "%s. To fetch it from the other hosts, run: " HISTORY_REPAIR,
+                                         error_text(why, r));
+
+        r = history_list_changes(&history, &list);
+        if (r < 0)
+                return r;
+
+        return manager_reply_json(message, list);
 }

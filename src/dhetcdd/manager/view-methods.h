@@ -11,3 +11,5 @@ ManagerMethod manager_method_get_changes;
 
 /* Finds the job that the first argument names in the queue, or explains why it is not there. */
 int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) _must_check_;
+
+ManagerMethod manager_method_get_history;

@@ -177,6 +177,8 @@ int cluster_wait_late(Work *w, char **reterr) {
 static int check_member(const EtcdMembers *m, const Host *h, char **reterr) {
         const EtcdMember *found = etcd_members_find_id(m, h->member_id);
 
+        if (!found && etcd_members_find_peer(m, h->peer_url))
+                return fail(reterr, -EUCLEAN, "%s has become a member anew, with another ID", h->address);
         if (!found)
                 return fail(reterr, -ENOENT, "%s is no longer in the member list", h->address);
         if (found->learner)

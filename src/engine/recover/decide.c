@@ -12,11 +12,21 @@ Course choose_course(const TxnRecords *records, bool retry) {
         return COURSE_TRANSACTION;
 }
 
-JobEnd choose_end(const TxnRecords *records) {
-        if (txn_went_back(records))
-                return END_BACK;
+Fate choose_fate(const char *job, const char *address, const char *base, const HistoryEntry *found,
+                 const HistoryEntry *last) {
+        const EntryHost *self = entry_find_host(found, address);
 
-        return txn_state_of(records) == TXN_ROLLED_BACK || !txn_was_committed(records) ? END_BACK : END_FORWARD;
+        if (found->id && !streq(found->job, job))
+                return FATE_DISPLACED;
+        if (strv_contains(found->ends, job) && !found->open && found->host && self && self->missed > 0)
+                return FATE_TAKEN_OVER;
+        if (!last->id || streq(last->job, job) || streq(last->id, base))
+                return FATE_CURRENT;
+
+        /* A job of an earlier release has no base. */
+        if (base ? last->number >= entry_number(base) : found->id && !found->imported)
+                return FATE_PASSED;
+        return FATE_CURRENT;
 }
 
 void evidence_add(Evidence *evidence, const TakeLockAnswer *answer) {

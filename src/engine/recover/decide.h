@@ -3,6 +3,7 @@
 
 /* The decisions of a recovery, as pure functions. The models in tests/model check the rules behind them. */
 
+#include "protocol/history-entry.h"
 #include "protocol/host-answers.h"
 #include "txn/txn-log.h"
 
@@ -14,10 +15,17 @@ typedef enum Course {
 
 Course choose_course(const TxnRecords *records, bool retry);
 
-typedef enum JobEnd { END_FORWARD, END_BACK } JobEnd;
+typedef enum Fate {
+        FATE_CURRENT,    /* the history has not gone on without the job */
+        FATE_DISPLACED,  /* a rescue or a restore has ended it */
+        FATE_TAKEN_OVER, /* another host has ended it without this one */
+        FATE_PASSED,     /* a later job has changed the cluster */
+} Fate;
 
-/* Returns the end to which a host is brought that has missed the job's. */
-JobEnd choose_end(const TxnRecords *records);
+/* For a job that the host at `address` is about to recover. `base` is the entry on which it builds, or NULL. `found` is
+ * the last entry since then that names the job, or empty, and `last` is the history's last. */
+Fate choose_fate(const char *job, const char *address, const char *base, const HistoryEntry *found,
+                 const HistoryEntry *last);
 
 /* What the hosts whose locks a takeover has taken know of the job. */
 typedef struct Evidence {

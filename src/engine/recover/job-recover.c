@@ -5,15 +5,16 @@
  * 1. What does the log say? See choose_course().
  *
  * 2. Whose job is it?
+ *      nobody's, since the history has gone on        it ends without acting (overtaken.c)
  *      this host's, and no other has taken it over    this worker goes on
  *      this host's, and another has taken it over     this host follows that one's outcome (takeover-follow.c)
  *      another host's, which is off                   every host is fenced, then this worker goes on (takeover.c)
  *
  * 3. Has the point of no return happened? Then the job goes forward, and else back. The step that is that point
- *    answers, by its function `happened`: by etcd's member list, the job's log, or the decision in any host's plan.
+ *    answers, by its function `happened`: by etcd's member list, the job's log, or an entry of the history.
  *    A plan without such a step always goes back.
  *
- * Hosts that miss the end are brought to it by host_converge(). */
+ * A host that misses the end catches up by itself: see history/catch-up.h. */
 
 #include "job-recover.h"
 
@@ -25,6 +26,7 @@
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
+#include "later-job.h"
 #include "lost-host.h"
 #include "revert.h"
 #include "takeover.h"
@@ -112,7 +114,10 @@ static int claim_job(Work *w, const Recovery *how, Course course, char **reterr)
         if (r < 0)
                 return takeover_not_possible(w, r, error_text(why, r), reterr);
 
-        return takeover_prepare(w, &how->limits, reterr);
+        Recovery claim = *how;
+
+        claim.checks_revert = course == COURSE_REVERT_CHECK;
+        return takeover_prepare(w, &claim, reterr);
 }
 
 int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
@@ -142,10 +147,12 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
         return take_state(txn_recover(w->transaction, reterr), ret);
 }
 
-int job_accept_takeover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
+int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret, char **reterr) {
         int r;
 
-        if (!locks_other_hosts(w) || w->roster.n_hosts == 0 || w->taken_over_from || takeover_was_lost(w) <= 0)
+        if (w->roster.n_hosts == 0)
+                return 0;
+        if (!fenced && (!locks_other_hosts(w) || w->taken_over_from || takeover_was_lost(w) <= 0))
                 return 0;
 
         work_no_cancel(w);
@@ -185,6 +192,10 @@ int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
                 /* dhetcdd has restarted before it saw the end */
                 return take_state(txn_state_of(records), ret);
 
+        r = later_job_refuse(w, &why); /* first, since the job's hosts may no longer exist */
+        if (r < 0)
+                return refuse_revert(w, how, /* has_locked= */ false, error_text(why, r), ret, reterr);
+
         r = recall(w, /* needs_etcd= */ true, NULL, &why);
         if (r < 0)
                 return refuse_revert(w, how, /* has_locked= */ false, error_text(why, r), ret, reterr);
@@ -193,21 +204,4 @@ int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
                 return refuse_revert(w, how, /* has_locked= */ true, error_text(why, r), ret, reterr);
 
         return take_state(txn_revert(w->transaction, "rolled back after it had succeeded", reterr), ret);
-}
-
-/* ---- after the end ---- */
-
-int job_follow_hosts(Work *w, bool watch, char **reterr) {
-        int r;
-
-        r = load_roster(w, reterr);
-        if (r < 0)
-                return r;
-        if (watch)
-                return lost_host_watch(w, reterr);
-
-        r = work_open_etcd(w, w->plan->decides_without_etcd ? NULL : reterr);
-        if (r < 0 && !w->plan->decides_without_etcd)
-                return r;
-        return lost_host_follow(w, reterr);
 }

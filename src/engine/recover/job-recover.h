@@ -10,6 +10,8 @@ typedef struct Recovery {
         TxnLimits limits;
         bool retry;          /* a job that is stuck is taken up again */
         const char *without; /* the address of a host that the operator leaves out; NULL: none */
+        bool by_operator;    /* a person has asked for this try */
+        bool checks_revert;  /* the job had ended, and it was being checked whether it can be rolled back */
 } Recovery;
 
 /* Brings a job whose worker has died to an end, forward or back. */
@@ -18,9 +20,6 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) _mus
 /* Rolls back a job that has succeeded. TXN_REFUSED where that would undo more than the job itself did. */
 int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) _must_check_;
 
-/* To be called when a worker is stuck, or a host no longer heeds it. Returns 1 if another host has taken the job over;
- * this one then follows its outcome. Returns 0 and leaves *ret alone if none has. */
-int job_accept_takeover(Work *w, const Recovery *how, TxnState *ret, char **reterr) _must_check_;
-
-/* Brings the hosts that an ended job went on without to its end: once, or with `watch` until all have returned. */
-int job_follow_hosts(Work *w, bool watch, char **reterr) _must_check_;
+/* To be called when a worker is stuck, or with `fenced` when a host no longer heeds it. Returns 1 if another host
+ * has gone on; this one then follows. Returns 0 and leaves *ret alone if none has. */
+int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret, char **reterr) _must_check_;

@@ -2,7 +2,7 @@
 #pragma once
 
 /* Members that a rescue or a restore has left out still have the old cluster's data. Together they could form a second
- * cluster, so they are watched for, and stopped when they return. In the roster they have left, and are lost. */
+ * cluster, so the history names them, and they stop when they return. In the roster they have left, and are lost. */
 
 #include "engine/work.h"
 
@@ -10,7 +10,5 @@
 int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) _must_check_;
 char **left_out_addresses(const Work *w); /* NULL on OOM */
 
-/* After the point of no return: adds them to the job's list of lost hosts. */
-int left_out_record(Work *w, char **reterr) _must_check_;
 /* Logs what becomes of each. */
 void left_out_report(Work *w);

@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
+#include "engine/notes.h"
 #include "engine/steps/steps.h"
 
 bool host_is_unreachable(int error) {
@@ -14,37 +15,35 @@ bool host_is_unreachable(int error) {
 
 /* ---- the list ---- */
 
-int lost_host_read_list(const Work *w, json_t **ret, char **reterr) {
+/* A job that 1.1.0 has begun has the list in a file. */
+bool lost_host_is_listed(const Work *w, const Host *h) {
         _cleanup_free_ char *path = format("%s/" JOB_LOST_HOSTS_FILE, w->dir);
-        int r = json_file_read(path, ret, reterr);
+        char *const *noted = NOTES(w, engine_notes).lost;
+        _cleanup_json_ json_t *list = NULL;
 
-        if (r != -ENOENT)
-                return r;
-        *ret = json_array();
-        return *ret ? 0 : -ENOMEM;
+        if (host_leaves(h) && work_replaces_in_place(w))
+                return false;
+        if (noted)
+                return strv_contains(noted, h->address);
+        return json_file_read(path, &list, NULL) >= 0 && json_has_string(list, h->address);
 }
 
-int lost_host_write_list(const Work *w, const json_t *list, char **reterr) {
-        _cleanup_free_ char *path = format("%s/" JOB_LOST_HOSTS_FILE, w->dir);
-        int r;
+int lost_host_set_listed(Work *w, const Host *host, bool listed, char **reterr) {
+        _cleanup_strv_ char **list = NULL;
 
-        if (json_array_size(list) > 0)
-                return json_file_write(path, list, reterr);
-        r = path ? unlink_durable(path) : -ENOMEM;
-        return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path ?: JOB_LOST_HOSTS_FILE, strerror(-r)) : 0;
-}
+        if (lost_host_is_listed(w, host) == listed)
+                return 0;
 
-bool lost_host_is_listed(Work *w, const json_t *list, const Host *h) {
-        return !(host_leaves(h) && work_replaces_in_place(w)) && json_has_string(list, h->address);
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if ((h == host ? listed : lost_host_is_listed(w, h)) && strv_append(&list, h->address) < 0)
+                        return -ENOMEM;
+        return NOTE(w, engine_notes, lost, list, reterr);
 }
 
 int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
-        _cleanup_json_ json_t *list = NULL;
-        int r = lost_host_read_list(w, &list, reterr);
+        int r;
 
-        if (r >= 0 && !lost_host_is_listed(w, list, h))
-                r = json_array_append_new(list, json_string(h->address)) < 0 ? -ENOMEM
-                                                                             : lost_host_write_list(w, list, reterr);
+        r = lost_host_set_listed(w, h, true, reterr);
         if (r < 0)
                 return r;
         h->reach = REACH_LOST;
@@ -64,29 +63,31 @@ static bool answers(Work *w, Host *h) {
 }
 
 int lost_host_recall(Work *w, const char *address, char **reterr) {
-        _cleanup_json_ json_t *list = NULL, *still = json_array();
-        int r = still ? lost_host_read_list(w, &list, reterr) : -ENOMEM;
-        bool found = false, behind = work_was_begun(w, &step_finish, 0) ||
-                                     w->roster.decided; /* then listed until lost_host_catch_up() */
+        bool behind = work_was_begun(w, &step_finish, 0) || w->roster.decided; /* listed until lost_host_catch_up() */
+        bool found = false;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 bool asked = streq(h->address, address), removed = h->role == ROLE_LEFT;
+                int r;
 
-                if (r < 0 || h->this_host || (removed && work_replaces_in_place(w)) ||
-                    (!asked && !lost_host_is_listed(w, list, h)))
+                if (h->this_host || (removed && work_replaces_in_place(w)) || (!asked && !lost_host_is_listed(w, h)))
                         continue;
+
                 found = found || asked;
                 host_set_lost(h, removed || !answers(w, h)); /* a host that has left the cluster is not probed */
-                if ((host_is_lost(h) || behind) && json_array_append_new(still, json_string(h->address)) < 0)
-                        r = -ENOMEM;
-                else if (!host_is_lost(h) && asked)
-                        r = fail(reterr, -EINVAL, "%s answers, and is not left out; run: dhetcd recover %s", address,
-                                 w->job);
+                if (asked && !host_is_lost(h))
+                        return fail(reterr, -EINVAL, "%s answers, and is not left out; run: dhetcd recover %s", address,
+                                    w->job);
+
+                r = lost_host_set_listed(w, h, host_is_lost(h) || behind, reterr);
+                if (r < 0)
+                        return r;
         }
-        if (r >= 0 && address && !found)
-                r = fail(reterr, -EINVAL, "%s is not a remote host of job %s; see: dhetcd show %s", address, w->job,
-                         w->job);
-        return r < 0 || json_equal(list, still) ? r : lost_host_write_list(w, still, reterr);
+
+        if (address && !found)
+                return fail(reterr, -EINVAL, "%s is not a remote host of job %s; see: dhetcd show %s", address, w->job,
+                            w->job);
+        return 0;
 }
 
 bool lost_host_give_up(void *world) {
@@ -107,11 +108,4 @@ char *lost_host_missing(Work *w) {
                                       "it from the cluster: dhetcd remove %s",
                                       h->address, h->address);
         return NULL;
-}
-
-bool lost_host_is_expected(const char *job) {
-        _cleanup_free_ char *path =
-                job_id_is_valid(job) ? format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, job) : NULL;
-
-        return path && path_exists(path) > 0;
 }

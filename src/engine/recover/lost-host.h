@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A host that dies in the middle of a job, and never comes back, holds up nobody: the job ends without it, and keeps
- * its address in JOBS-DIR/JOB/lost-hosts.json. Should it return, dhetcd-recover.timer brings it to the same end. */
+/* A host that dies in the middle of a job, and never comes back, holds up nobody: the job ends without it, and its
+ * entry in the history says so. Should the host return, it catches up by itself. */
 
 #include "engine/work.h"
 
 /* Whether a call failed because of the host: it is off, was installed anew, or is cut off. */
 bool host_is_unreachable(int error);
 
-/* Reads the addresses of the hosts that were left out, as an array that the caller frees. */
-int lost_host_read_list(const Work *w, json_t **ret, char **reterr) _must_check_;
-int lost_host_write_list(const Work *w, const json_t *list, char **reterr) _must_check_;
-bool lost_host_is_listed(Work *w, const json_t *list, const Host *h);
+/* The job's log lists the hosts that have missed a part of it. */
+bool lost_host_is_listed(const Work *w, const Host *h);
+int lost_host_set_listed(Work *w, const Host *h, bool listed, char **reterr) _must_check_;
 
 /* Continues the job without the host. `why` is for the journal; it may be NULL. */
 int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) _must_check_;
@@ -26,16 +25,6 @@ bool lost_host_give_up(void *world);
 /* Returns a sentence naming the new nodes that a completed job lacks, or NULL if there are none. Caller frees. */
 char *lost_host_missing(Work *w);
 
-/* Whether that job has left hosts out: their locks are soon released, or their hosts are off. */
-bool lost_host_is_expected(const char *job);
-
 /* Before a job that has gone forward unlocks its hosts: those that have returned, also while this worker ran, get the
- * "finish" that they have missed, and take part again. One on which that fails is left to lost_host_follow(). */
+ * "finish" that they have missed, and take part again. One on which that fails catches up after the job. */
 int lost_host_catch_up(Work *w, char **reterr) _must_check_;
-
-/* After the job has ended, brings the hosts that have returned to the same outcome, and removes them from the list. */
-int lost_host_follow(Work *w, char **reterr) _must_check_;
-/* The same again and again, whenever a host accepts connections, until none is left. */
-int lost_host_watch(Work *w, char **reterr) _must_check_;
-/* For a restore or rescue that is stuck: stops the members that it has left out and that have returned. */
-void lost_host_stop_left_out(Work *w);

@@ -9,10 +9,12 @@
 #include "basic/failpoint.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
+#include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/steps/lock.h"
 #include "engine/steps/steps.h"
+#include "later-job.h"
 #include "undo-job.h"
 
 #define EFFECTS_MAX 3U /* in one refusal */
@@ -86,10 +88,11 @@ static int refuse_harm(const Work *w, const Findings *findings, char **reterr) {
         if (!joined || !removals)
                 return -ENOMEM;
 
-        return fail(reterr, -EUCLEAN,
-                    "with the files that the rollback would bring back, the checks fail: %s. To shrink the cluster and "
-                    "keep the present files, run: dhetcd remove %s",
-                    joined, removals);
+        return fail(
+                reterr, -EUCLEAN,
+                "with the files that the rollback would bring back, the checks fail: %s%s. To shrink the cluster and "
+                "keep the present files, run: dhetcd remove %s",
+                joined, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }), removals);
 }
 
 /* A fault that exists now, or existed before the addition, is not the rollback's. Both go into the new baseline. */
@@ -147,8 +150,7 @@ static int check_members(Work *w, char **reterr) {
                 return r;
 
         if (cluster_check_members(w, members, /* with_new= */ true, &why) < 0)
-                return fail(reterr, -EUCLEAN, "%s. Later jobs have to be rolled back first; see: dhetcd list",
-                            error_text(why, -EUCLEAN));
+                return later_job_explain(w, error_text(why, -EUCLEAN), members, reterr);
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
@@ -183,9 +185,9 @@ static int check_revertible(Work *w, bool force, char **reterr) {
         /* This comes last, so that --force is advised only where it would be accepted. */
         if (changes && !force)
                 return fail(reterr, -EUCLEAN,
-                            "%s. Roll back later jobs first, or run \"dhetcd rollback --force %s\", which leaves the "
-                            "changed files as they are",
-                            changes, w->job);
+                            "%s%s. To roll back all the same, and leave the changed files as they are: dhetcd rollback "
+                            "--force %s",
+                            changes, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }), w->job);
 
         json_decref(w->roster.baseline);
         w->roster.baseline = TAKE_PTR(baseline);
@@ -230,20 +232,44 @@ int work_recover_revert_check(Work *w, const TxnLimits *limits, char **reterr) {
         return r != 0 ? r : TXN_SUCCEEDED;
 }
 
-int work_check_revert(Work *w, bool force, char **reterr) {
-        int r = txn_begin_revert_check(w->transaction, reterr);
+/* The rollback builds on the last entry, not on the one that the job built on. */
+static int lock_and_check(Work *w, bool force, char **reterr) {
+        int r;
 
+        r = work_set_entry(w, NULL);
         if (r < 0)
                 return r;
-        FAILPOINT("revert", "probe", "begun");
-        w->revert = REVERT_CHECKING;
+
         r = lock_hosts(w, w->request->wait_timeout, reterr);
         FAILPOINT("revert", "probe", "locked");
-        if (r >= 0)
-                r = check_revertible(w, force, reterr);
+        if (r < 0)
+                return r;
+
+        r = history_join(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = later_job_refuse(w, reterr);
+        if (r < 0)
+                return r;
+
+        return check_revertible(w, force, reterr);
+}
+
+int work_check_revert(Work *w, bool force, char **reterr) {
+        int r;
+
+        r = txn_begin_revert_check(w->transaction, reterr);
+        if (r < 0)
+                return r;
+
+        FAILPOINT("revert", "probe", "begun");
+        w->revert = REVERT_CHECKING;
+        r = lock_and_check(w, force, reterr);
         FAILPOINT("revert", "probe", "done");
         if (r < 0)
                 return r;
+
         w->revert = REVERT_GOES; /* whoever takes the job over from here on rolls it back as well */
         return distribute_plan(w, reterr);
 }

@@ -11,6 +11,7 @@
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
+#include "overtaken.h"
 #include "takeover.h"
 #include "undo-job.h"
 
@@ -81,50 +82,39 @@ int takeover_was_lost(Work *w) {
         return ask_others(w, &t, NULL) >= 0 && t.by;
 }
 
-int takeover_end_succeeded(Work *w, const char *text, char **reterr) {
-        _cleanup_free_ char *missing = w->plan->missing_after_takeover ? w->plan->missing_after_takeover(w) : NULL;
-
-        return txn_end(w->transaction, missing ? TXN_FAILED : TXN_SUCCEEDED, missing ?: text, reterr);
-}
-
-/* Brings this host to the side of the others, and ends the job. */
+/* The other host has left no entry, as an earlier release does. Brings this host to its side, and ends the job. */
 static int end_here(Work *w, const Takeover *t, char **reterr) {
-        _cleanup_free_ char *text = format("%s took the job over and ended it: %s", t->by, t->outcome);
         bool succeeded = streq(t->outcome, "succeeded");
-        Converged converged;
         int r;
 
-        if (!text)
-                return -ENOMEM;
         FOREACH_HOST (h, w, HOSTS_NEW)
                 host_set_promoted(h, succeeded);
+        if (!succeeded && w->plan->undo_late) {
+                r = w->plan->undo_late(w, reterr);
+                if (r < 0)
+                        return r;
+        }
 
-        r = succeeded || !w->plan->undo_late ? 0 : w->plan->undo_late(w, reterr);
-        if (r < 0)
-                return r;
-        r = host_converge(w, work_this_host(w), succeeded ? END_FORWARD : END_BACK, &converged, reterr);
-        if (r < 0)
-                return r;
-
-        work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
-                   "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", t->by,
-                   w->job, t->outcome);
-        const TakeoverNote note = { .by = t->by, .outcome = t->outcome };
-        r = NOTE(w, job_notes, takeover, &note, reterr);
+        r = host_converge(w, work_this_host(w), succeeded, reterr);
         if (r < 0)
                 return r;
 
-        if (succeeded)
-                return takeover_end_succeeded(w, text, reterr);
-        return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+        return overtaken_end_followed(w, t->by, succeeded, reterr);
 }
 
-static int follow_once(Work *w, char **reterr) {
+static int follow_once(Work *w, const Recovery *how, char **reterr) {
         _cleanup_(followed_takeover_done) Takeover t = {};
-        int r = ask_others(w, &t, reterr);
+        int r = 0, overtaken;
 
+        /* The history is asked second, so that it is no older than the hosts' word of an outcome. */
+        if (others_were_asked(w) && !w->taken_over_from)
+                r = ask_others(w, &t, reterr);
+        overtaken = overtaken_check(w, how, /* ask= */ how->retry || t.by, reterr);
+        if (overtaken != 0)
+                return overtaken;
         if (r < 0 || !t.by)
                 return r;
+
         if (!t.outcome)
                 return fail(reterr, -EAGAIN,
                             "%s took the job over and is still working on it; on that host, see: dhetcd show %s", t.by,
@@ -136,21 +126,19 @@ static int follow_once(Work *w, char **reterr) {
         return end_here(w, &t, reterr);
 }
 
-int takeover_follow(Work *w, const TxnLimits *limits, char **reterr) {
-        uint64_t deadline = now_boot() + limits->recover_usec;
+int takeover_follow(Work *w, const Recovery *how, char **reterr) {
+        uint64_t deadline = now_boot() + how->limits.recover_usec;
 
-        if (!others_were_asked(w))
-                return 0;
         for (;;) {
                 _cleanup_free_ char *why = NULL;
-                int r = follow_once(w, &why);
+                int r = follow_once(w, how, &why);
 
                 if (r >= 0 || r == -ENOMEM)
                         return r;
                 if (now_boot() >= deadline)
                         return txn_end(w->transaction, TXN_STUCK, error_text(why, r), reterr);
                 work_waits(w, deadline, error_text(why, r));
-                r = work_sleep(w, limits->pause_usec);
+                r = work_sleep(w, how->limits.pause_usec);
                 if (r < 0)
                         return r;
         }

@@ -8,10 +8,13 @@
 #include "basic/error.h"
 #include "basic/failpoint.h"
 #include "converge.h"
+#include "decide.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
+#include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
+#include "overtaken.h"
 #include "takeover-follow.h"
 #include "undo-job.h"
 
@@ -174,7 +177,7 @@ static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
                 int r = take_over_once(w, &why);
 
                 if (r > 0)
-                        return takeover_end_succeeded(w, NULL, reterr);
+                        return overtaken_end_succeeded(w, NULL, reterr);
                 if (r == 0)
                         return 0;
                 if (r == -EPERM)
@@ -196,19 +199,26 @@ int takeover_not_possible(Work *w, int error, const char *why, char **reterr) {
         return fail(reterr, error, "%s", why);
 }
 
-int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) {
+int takeover_prepare(Work *w, const Recovery *how, char **reterr) {
         const TakeoverNote *note = NOTES(w, job_notes).takeover;
         const char *from = note ? note->from : NULL;
 
-        if (!from)
-                return takeover_follow(w, limits, reterr);
+        int r;
 
+        if (!from)
+                return takeover_follow(w, how, reterr);
+
+        free(w->taken_over_from);
         w->taken_over_from = strdup(from);
         if (!w->taken_over_from)
                 return -ENOMEM;
         if (!former_host(w))
                 return fail(reterr, -EBADMSG, "%s is not a host of job %s", from, w->job);
-        return NOTES(w, engine_notes).fenced ? 0 : take_over(w, limits, reterr);
+
+        r = takeover_follow(w, how, reterr);
+        if (r != 0 || NOTES(w, engine_notes).fenced)
+                return r;
+        return take_over(w, &how->limits, reterr);
 }
 
 #if DHETCD_FAILPOINTS

@@ -13,9 +13,10 @@
 
 #include "disk/lock-file.h"
 #include "engine/work.h"
+#include "job-recover.h"
 
 /* Called before a job is recovered. Returns 0 to proceed, a TxnState if the job has ended, or a negative errno. */
-int takeover_prepare(Work *w, const TxnLimits *limits, char **reterr) _must_check_;
+int takeover_prepare(Work *w, const Recovery *how, char **reterr) _must_check_;
 
 /* Called if this host cannot work on the job. A takeover that has not touched anything ends as refused; everything else
  * fails. */

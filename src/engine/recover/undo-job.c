@@ -6,6 +6,7 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/steps/steps.h"
 #include "engine/steps/verify.h"
@@ -36,18 +37,26 @@ static int remove_package(const Work *w) {
 }
 
 int undo_hosts(Work *w, char **reterr) {
-        int r, k;
+        _cleanup_free_ char *why = NULL;
+        int undone, r;
 
         if (w->etcd)
                 etcd_client_disconnect(w->etcd);
-        r = on_hosts(w, NULL, undo_host, reterr);
+        undone = on_hosts(w, NULL, undo_host, reterr);
         relay_scripts(w);
-        if (r == 0 && work_is_reverted(w))
-                r = verify_rollback(w, reterr);
-        k = on_hosts(w, is_undone, release_undone, r < 0 ? NULL : reterr);
-        if (r >= 0)
-                r = k;
-        return r < 0 ? r : remove_package(w);
+        if (undone == -ESTALE)
+                return undone;
+        if (undone == 0 && work_is_reverted(w))
+                undone = verify_rollback(w, reterr);
+
+        r = history_close(w, /* back= */ true, &why);
+        if (r < 0)
+                return fail_also(reterr, undone, r, why);
+
+        r = on_hosts(w, is_undone, release_undone, &why);
+        if (r < 0 || undone < 0)
+                return fail_also(reterr, undone, r, why);
+        return remove_package(w);
 }
 
 static int release_host(Work *w, Host *h, char **reterr) {

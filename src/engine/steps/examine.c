@@ -8,7 +8,10 @@
 #include "basic/names.h"
 #include "choose-hosts.h"
 #include "engine/cluster/data-check.h"
+#include "engine/history/exchange.h"
+#include "engine/history/view-history.h"
 #include "engine/hosts.h"
+#include "engine/last-login.h"
 #include "engine/member-stop.h"
 #include "engine/other-job.h"
 #include "engine/roster-file.h"
@@ -36,6 +39,17 @@ static int own_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) 
         if (!w->transaction || has_flag(w, EXAMINE_MENDS | EXAMINE_THIS_HOST))
                 return 0;
         return other_job_has_locked(w, "this host", own, ret_by, reterr);
+}
+
+/* A rescue asks no other host later on. Any other job compares the histories once it has the hosts' facts. */
+static int align_this_host(Work *w, Examined *x, char **reterr) {
+        _cleanup_(history_state_done) HistoryState state = {};
+        bool alone = has_flag(w, EXAMINE_THIS_HOST);
+
+        (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
+        if (!w->transaction || (alone ? !w->request->kind->leaves_out : state.behind == 0))
+                return 0;
+        return exchange_for_job(w, NULL, /* all= */ alone, NULL, reterr);
 }
 
 static int gather_this_host(Work *w, Examined *x, char **reterr) {
@@ -149,6 +163,10 @@ static int gather_hosts(Work *w, Examined *x, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = view_align_hosts(w, w->plan->examination->detail, &x->view, reterr);
+        if (r < 0)
+                return r;
+
         if (has_flag(w, EXAMINE_MENDS))
                 return 0;
 
@@ -195,6 +213,7 @@ int examine_judge(Work *w, Examined *x, char **reterr) {
 int examine_run(Work *w, char **reterr) {
         const Examination *kind = w->plan->examination;
         const ExamineStage stages[] = {
+                align_this_host,
                 gather_this_host,
                 kind->list_members ?: examine_list_members,
                 kind->choose_hosts ?: choose_all_members,
@@ -235,6 +254,11 @@ int examine_apply(void *world, char **reterr) {
         if (r < 0 || w->needless)
                 return r;
 
+        r = history_respect_unfinished(w, /* warn= */ true, reterr);
+        if (r < 0)
+                return r;
+
+        last_login_warn(w);
         member_announce_dependents(w);
         if (!w->transaction)
                 return 0;

@@ -6,8 +6,11 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/history/job-entry.h"
+#include "engine/history/view-history.h"
 #include "engine/hosts.h"
 #include "engine/other-job.h"
+#include "engine/recover/overtaken.h"
 #include "engine/roster-file.h"
 #include "examine.h"
 
@@ -154,6 +157,31 @@ static int examine_again(Work *w, char **reterr) {
         return 0;
 }
 
+static int begin_with_locks(Work *w, char **reterr) {
+        int r;
+
+        r = history_join(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = history_respect_unfinished(w, /* warn= */ false,
+                                       reterr); /* a job that this one has waited for may have left it */
+        if (r < 0)
+                return r;
+
+        r = overtaken_note_boot(w, reterr);
+        if (r < 0)
+                return r;
+
+        if (w->plan->examination->flags & EXAMINE_THIS_HOST)
+                r = work_save_plan(w, reterr);
+        else
+                r = distribute_plan(w, reterr);
+        if (r < 0)
+                return r;
+        return on_hosts(w, NULL, snapshot_host, reterr);
+}
+
 int lock_apply(void *world, char **reterr) {
         Work *w = world;
         bool repeatable = w->plan->examination->flags & EXAMINE_REPEATABLE;
@@ -170,7 +198,7 @@ int lock_apply(void *world, char **reterr) {
                 if (r < 0)
                         return r;
                 if (r > 0)
-                        return on_hosts(w, NULL, snapshot_host, reterr);
+                        return begin_with_locks(w, reterr);
 
                 if (!repeatable || examinations == EXAMINATIONS_MAX)
                         return fail(reterr, -EAGAIN, MEMBERS_CHANGED "; see: dhetcd cluster");

@@ -7,6 +7,7 @@
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "engine/cluster/cluster.h"
+#include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/recover/lost-host.h"
@@ -87,6 +88,11 @@ static int unlock_apply(void *world, char **reterr) {
         if (r < 0) /* nothing depends on it */
                 work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, NULL, "The report of this job is incomplete: %s",
                            error_text(why, r));
+
+        r = history_close(w, /* back= */ false, reterr);
+        if (r < 0)
+                return r;
+
         return release_hosts(w, reterr);
 }
 

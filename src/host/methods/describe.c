@@ -23,8 +23,8 @@
 #include "disk/data-directory.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
+#include "disk/history/history.h"
 #include "disk/lock-file.h"
-#include "disk/origin.h"
 #include "disk/own-address.h"
 #include "disk/roots.h"
 #include "disk/set-aside.h"
@@ -430,16 +430,51 @@ static void add_lock(HostFacts *facts) {
         facts->lock.coordinator = pool_text(&facts->pool, lock.coordinator);
 }
 
-static void add_origin(HostFacts *facts) {
-        _cleanup_(data_origin_done) DataOrigin origin = {};
+static int copy_into(HostFacts *facts, const RecordType *type, const void *record, void *ret) {
+        const json_t *json = pool_take_json(&facts->pool, record_write(type, record));
 
-        if (!data_origin_find(&origin))
-                return;
+        if (!json || !ret)
+                return -ENOMEM;
+        return record_read(type, json, &facts->pool, ret, NULL);
+}
 
-        facts->origin.job = pool_text(&facts->pool, origin.job);
-        facts->origin.kind = pool_text(&facts->pool, origin.kind);
-        facts->origin.usec = origin.usec;
-        facts->origin.left_out = pool_texts(&facts->pool, origin.left_out);
+static int add_history(HostFacts *facts) {
+        _cleanup_(history_status_done) HistoryStatus status = {};
+        _cleanup_(history_done) History history = {};
+        const HistoryEntry *last = &history.last;
+        _cleanup_strv_ char **left_out = NULL;
+        const EntryHost *self;
+        Unfinished *unfinished;
+        int r;
+
+        r = history_read_own(&history, &status);
+        if (r < 0)
+                return r;
+
+        r = copy_into(facts, history_status_type(), &status, &facts->history);
+        if (r < 0)
+                return r;
+
+        if (facts->cluster_id && !streq(facts->cluster_id, last->cluster_id)) /* it was installed anew since */
+                return 0;
+
+        self = entry_own_host(last);
+        facts->left_by = pool_text(&facts->pool, self ? self->left_by : NULL);
+
+        FOREACH_ITEM (host, last, hosts)
+                if (host->left_out && strv_append(&left_out, host->address) < 0)
+                        return -ENOMEM;
+        if (last->origin && self && self->member) {
+                facts->origin.job = pool_text(&facts->pool, last->origin->job);
+                facts->origin.kind = pool_text(&facts->pool, last->origin->kind);
+                facts->origin.usec = (int64_t) last->origin->usec;
+                facts->origin.left_out = pool_texts(&facts->pool, left_out);
+        }
+
+        if (!last->unfinished)
+                return 0;
+        facts->unfinished = unfinished = pool_calloc(&facts->pool, 1, sizeof(Unfinished));
+        return copy_into(facts, unfinished_type(), last->unfinished, unfinished);
 }
 
 static void add_backup_directory(HostFacts *facts) {
@@ -493,9 +528,8 @@ int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         ret->package_digest = package_digest(&ret->pool);
         ret->listening = pool_take_json(&ret->pool, listening());
         add_lock(ret);
-        add_origin(ret);
         add_backup_directory(ret);
-        return 0;
+        return add_history(ret);
 }
 
 int describe_run(const Call *c, json_t **ret, char **reterr) {

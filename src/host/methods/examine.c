@@ -51,11 +51,9 @@ static void add_open_jobs(HostFacts *facts) {
         struct dirent *e;
 
         while (list && d && (e = readdir(d)) && facts->n_open_jobs < JOBS_MAX) {
-                _cleanup_free_ char *open = format("%s/%s/open", DHETCD_JOBS_DIR, e->d_name),
-                                    *lost_hosts = format("%s/%s/" JOB_LOST_HOSTS_FILE, DHETCD_JOBS_DIR, e->d_name);
+                _cleanup_free_ char *open = format("%s/%s/open", DHETCD_JOBS_DIR, e->d_name);
 
-                if (job_id_is_valid(e->d_name) && open && lost_hosts &&
-                    (path_exists(open) > 0 || path_exists(lost_hosts) > 0))
+                if (job_id_is_valid(e->d_name) && open && path_exists(open) > 0)
                         list[facts->n_open_jobs++] = describe_job(&facts->pool, e->d_name);
         }
         facts->open_jobs = list;

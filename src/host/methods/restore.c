@@ -13,13 +13,13 @@
 #include "disk/backup/data-swap.h"
 #include "disk/data-directory.h"
 #include "disk/data-path.h"
+#include "disk/history/history.h"
 #include "disk/lock-file.h"
 #include "disk/restore-program.h"
+#include "host/member.h"
 #include "host/restore.h"
 #include "protocol/method-files.h"
 #include "systemd/unit-state.h"
-#include "disk/origin.h"
-#include "host/member.h"
 
 typedef struct SwapNote {
         const char *path; /* the data directory */
@@ -159,10 +159,12 @@ static int undo_swap(const Call *c, const char *step, const void *record, char *
         return data_swap_undo(path, tag, note->keep_used, reterr);
 }
 
-int restore_undo(const Call *c, char **reterr) {
-        _cleanup_(data_origin_done) DataOrigin origin = {};
+static int is_noted(const Call *c, const char *step, const void *record, char **reterr) {
+        return 1;
+}
 
-        if (data_origin_find(&origin) && streq(origin.job, c->job))
+int restore_undo(const Call *c, char **reterr) {
+        if (history_has_decision(c->job) && call_each_note(c, &note_kind, is_noted, NULL) != 0)
                 return fail(reterr, -EPERM, "job %s is past its point of no return on this host", c->job);
         return call_each_note(c, &note_kind, undo_swap, reterr);
 }
@@ -180,11 +182,6 @@ static int finish_swap(const Call *c, const char *step, const void *record, char
 }
 
 static int finish_data(const Call *c, char **reterr) {
-        int r;
-
-        r = data_origin_set(c->job, c->request.restore.kind, c->request.restore.left_out, reterr);
-        if (r < 0)
-                return r;
         return call_each_note(c, &note_kind, finish_swap, reterr);
 }
 
@@ -193,7 +190,8 @@ static int start_member(const Call *c, char **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
-        if (!host_plan_find(c->job, &kept) || !kept.plan.decided)
+        /* A worker of 1.1.0 records its decision in the plan. */
+        if (!history_has_decision(c->job) && !(host_plan_find(c->job, &kept) && kept.plan.decided))
                 return fail(reterr, -EPERM, "the decision of job %s is not recorded on this host", c->job);
 
         r = finish_data(c, reterr);

@@ -183,6 +183,8 @@ void check_lock_left(Examiner *e, const ViewHost *h) {
 
         if (!id || (there && has_open_job(there, id)))
                 return;
+        if (h->misses_entries || (h->facts.history.state.behind > 0 && !h->facts.history.state.failure))
+                return; /* it drops the lock when it catches up */
 
         f = finding_add(e, h->address, NULL, "job %s of %s has locked this host, %s (%s/lock.json)", id,
                         coordinator ?: "?", there ? "but has ended there or is unknown there" : "which does not answer",
@@ -198,7 +200,6 @@ void check_lock_left(Examiner *e, const ViewHost *h) {
         finding_fix(f, &(FindingFix){ .job = id, .coordinator = coordinator });
 }
 
-/* A job that has ended, and waits only for a host to return, is in neither state. */
 static void report_jobs(Examiner *e, const ViewHost *h, const char *state, const char *other_state, const char *verb) {
         FOREACH_ITEM (job, &h->facts, open_jobs) {
                 const char *id = job->job, *found = job->state;

@@ -75,3 +75,11 @@ ClusterCheck check_minor_versions, check_patch_levels, check_version_hazards, ch
         check_untested_patch_level;
 HostCheck check_version_unknown;
 MemberCheck check_version_too_old;
+
+/* history.c */
+void check_history_damaged(Examiner *e, const ViewHost *h);
+void check_sides(Examiner *e);
+void check_rivals_unseen(Examiner *e, const ViewHost *h);
+void check_host_behind(Examiner *e, const ViewHost *h);
+void check_former_member(Examiner *e, const ViewHost *h);
+void check_unfinished(Examiner *e, const ViewHost *h);

@@ -206,7 +206,8 @@ static bool runs_old_member(const HostFacts *current, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
         const char *peer_url = facts->config.initial_advertise_peer_urls;
 
-        if (!strv_contains(current->origin.left_out, h->address) || facts->origin.usec >= current->origin.usec)
+        if (!strv_contains(current->origin.left_out, h->address) ||
+            entry_number(facts->history.last) > entry_number(current->history.last))
                 return false;
         if (!streq(facts->unit.active_state, "active") && !streq(facts->unit.active_state, "activating"))
                 return false;
@@ -221,7 +222,7 @@ void check_left_out_runs(Examiner *e, const ViewHost *h) {
         FOREACH_VIEW_HOST (current, e->view) {
                 Finding *f;
 
-                if (current == h || !runs_old_member(&current->facts, h))
+                if (current == h || e->view->n_sides > 0 || !runs_old_member(&current->facts, h))
                         continue;
 
                 f = finding_add(e, h->address, NULL,

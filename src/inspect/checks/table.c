@@ -32,6 +32,12 @@ const Check checks[] = {
          *                                     |  |  |  |  |  |  |  |  |  rescue
          *                                     |  |  |  |  |  |  |  |  |  |  restore
          *                                     |  |  |  |  |  |  |  |  |  |  |  rollback */
+        { "history-damaged",      "error",   { R, _, _, R, _, W, R, _, W, R, R, R }, -EBADMSG,
+          "This host's copy of the cluster's history cannot be used", .host = check_history_damaged },
+        { "cluster-split",        "error",   { R, _, _, R, _, _, R, _, W, _, R, _ }, -EUCLEAN,
+          "Two clusters have gone on apart, and a person has to choose one", .once = check_sides },
+        { "cluster-split",        "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
+          "Two clusters have gone on apart", .host = check_rivals_unseen },
         { "cluster-split",        "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
           "A member that was left out is running again, and may form a second cluster", .host = check_left_out_runs },
         { "cluster-split",        "error",   { R, N, N, W, W, W, R, N, W, _, W, W }, -EUCLEAN,
@@ -61,6 +67,12 @@ const Check checks[] = {
           "The voters do not have the same data", .once = check_data },
         { "auth-off",             "error",   { W, _, W, _, W, _, W, W, W, _, _, _ }, -EACCES,
           "Whoever reaches etcd can read and change all data without a password", .once = check_auth },
+        { "host-behind",          "warning", { W, _, _, W, _, _, W, _, W, _, _, _ }, -EUCLEAN,
+          "A host has missed a change of the cluster", .host = check_host_behind },
+        { "former-member",        "note",    { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
+          "This host is no longer a member", .host = check_former_member },
+        { "job-unfinished",       "note",    { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
+          "A job has left something for a later one", .host = check_unfinished },
         { "lock-left",            "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EBUSY,
           "A host is locked by a job that is no longer running", .host = check_lock_left },
         { "start-blocked",        "error",   { R, _, _, W, _, _, R, _, W, _, _, _ }, -EPERM,

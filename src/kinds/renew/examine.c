@@ -4,6 +4,7 @@
  * part, since one that misses the new certificates is locked out. */
 
 #include "basic/error.h"
+#include "basic/fs.h"
 #include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/gather.h"
@@ -47,8 +48,9 @@ static const Host *find_expired(const Work *w) {
         return NULL;
 }
 
+/* 1.1.0 shares no notes, and tells other hosts of its decision only where the certificates have expired. */
 bool renewal_is_expired(const Work *w) {
-        return NOTES(w, renew_notes).expired || w->roster.decided;
+        return NOTES(w, renew_notes).expired || (w->roster.decided && !w->roster.notes);
 }
 
 /* ---- without a member list ---- */
@@ -179,7 +181,7 @@ static int check_all_work(const Work *w, const View *v, char **reterr) {
 /* ---- what the operator should know ---- */
 
 static int check_first_phase(Work *w, bool expired, char **reterr) {
-        _cleanup_(first_phase_done) FirstPhase first = {};
+        _cleanup_(history_done) History history = {};
         int r;
 
         if (expired && OPTIONS(w, renew_options).pauses)
@@ -187,27 +189,26 @@ static int check_first_phase(Work *w, bool expired, char **reterr) {
                             "a member's certificate has expired, or will within minutes, so the members cannot be "
                             "restarted one at a time for a first phase. See: dhetcd plan renew");
 
-        r = first_phase_find(w, &first, reterr);
+        r = first_phase_find(w, &history, reterr);
         if (r < 0)
                 return r;
         if (r == 0 && OPTIONS(w, renew_options).resumes)
                 return fail(reterr, -ENOENT,
-                            "this host has not done the first phase of a renewal for the current members. Run the "
-                            "command on the host that did, or start over: dhetcd renew");
+                            "no first phase of a renewal was done for the current members. To begin one: dhetcd renew");
         if (r == 0)
                 return w->request->force ? NOTE(w, renew_notes, forced, true, reterr) : 0;
         if (!OPTIONS(w, renew_options).resumes && !expired)
                 return fail(reterr, -EALREADY,
                             "job %s has done the first phase of a renewal. Once all clients have the new files: dhetcd "
-                            "renew --continue. To start over instead, remove " FIRST_PHASE_RECORD,
-                            first.job ?: "?");
-        if (w->request->force || first.force) {
+                            "renew --continue. To start over instead: dhetcd renew --start-over",
+                            history.last.unfinished->job);
+        if (w->request->force || history.last.unfinished->force) {
                 r = NOTE(w, renew_notes, forced, true, reterr);
                 if (r < 0)
                         return r;
         }
 
-        return NOTE(w, renew_notes, resumed, true, reterr);
+        return NOTE(w, renew_notes, resumed, path_exists(UNFINISHED_PACKAGE) > 0, reterr);
 }
 
 static int announce(Work *w, const Host *expired) {

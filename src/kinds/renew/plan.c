@@ -26,5 +26,6 @@ const Plan plan_renew = {
         PLAN_STEPS(steps),
         .examination = &renew_examination,
         .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
+        .describe_entry = first_phase_describe,
         .finish_host = renewal_finish_host,
 };

@@ -8,6 +8,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/rolling-restart.h"
 #include "engine/gather.h"
+#include "engine/history/job-entry.h"
 #include "engine/notes.h"
 #include "engine/steps/nodes.h"
 #include "renew.h"
@@ -19,6 +20,31 @@ static int restart_check(void *world, char **reterr) {
         if (!renewal_is_expired(world))
                 return skip_step(reterr, NOT_EXPIRED);
         return partial_needs_quorum(world, reterr);
+}
+
+/* Nothing that follows can be undone, so a host that takes the job over must go forward too, and know how. */
+static int decide_and_check(void *world, char **reterr) {
+        Work *w = world;
+        RenewNotes notes = NOTES(w, renew_notes);
+        int r;
+
+        if (!w->roster.notes) {
+                notes.expired = renewal_is_expired(w);
+                notes.tls = NULL;
+                r = notes_share(w, renew_notes_type(), &notes);
+                if (r < 0)
+                        return r;
+        }
+        w->roster.decided = w->roster.decided || notes.expired; /* for hosts of 1.1.0 */
+        r = distribute_plan(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = history_decide(w, reterr);
+        if (r < 0)
+                return r;
+
+        return restart_check(w, reterr);
 }
 
 static int adopt_member(Host *h, const EtcdMember *m) {
@@ -65,11 +91,6 @@ static int restart_apply(void *world, char **reterr) {
         Work *w = world;
         int restarted, r;
 
-        w->roster.decided = true;
-        r = distribute_plan(w, reterr);
-        if (r < 0)
-                return r;
-
         restarted = cluster_restart_together(w, &why);
 
         r = work_open_etcd(w, reterr); /* the root client may have a new certificate */
@@ -103,13 +124,13 @@ const Step step_renew_restart = {
         .title = "Restarting all members together",
         .asks = CHANGES_MEMBERS,
         .foresee = restart_foresee,
-        .check = restart_check,
+        .check = decide_and_check,
         .apply = restart_apply,
 };
 
 /* The host does not restart its member again if it has done so in that step. */
 int renewal_finish_host(Work *w, Host *h, char **reterr) {
-        if (!w->roster.decided || !host_is_member(h))
+        if (!renewal_is_expired(w) || !host_is_member(h))
                 return 0;
         return host_unit_verb(h->client, w->job, step_renew_restart.name, "restart", w->config->step_timeout_usec,
                               reterr);
@@ -118,11 +139,6 @@ int renewal_finish_host(Work *w, Host *h, char **reterr) {
 /* ---- the files ---- */
 
 static int end_first_phase(Work *w, const char *why, char **reterr) {
-        int r;
-
-        r = first_phase_keep(w, reterr);
-        if (r < 0)
-                return r;
 
         return note_summary(w, reterr,
                             "only the first phase of the renewal is done: the members still have their old "
@@ -176,10 +192,6 @@ static int end_second_phase(Work *w, char **reterr) {
                 return r;
 
         r = on_hosts(w, NULL, drop_added_trust, reterr);
-        if (r < 0)
-                return r;
-
-        r = first_phase_forget(reterr);
         if (r < 0)
                 return r;
 

@@ -173,7 +173,7 @@ static int gate_apply(void *world, char **reterr) {
         return renewal_is_expired(world) ? 0 : gate_pass(world, MOMENT_MAINTAINED, /* survey= */ 0, reterr);
 }
 
-/* Only a host that has taken the job over lacks the log, and finds the decision in a plan. */
+/* Only a host that has taken the job over lacks the log, and learns the decision from the hosts. */
 static int gate_happened(void *world, char **reterr) {
         const Work *w = world;
 

@@ -2,10 +2,11 @@
 #pragma once
 
 /* dhetcd renew. Until the point of no return every member and client trusts the old certificates too, so each host can
- * get its old files back without a restart. The job's own log decides its recovery. Before members with expired
- * certificates are restarted, every host gets the decision too, so that a takeover goes forward; see
+ * get its old files back without a restart. The job's own log decides its recovery. Before any later step, every
+ * host has the decision in its history, so that a takeover goes forward; see
  * tests/model/renew.pml. */
 
+#include "disk/history/history.h"
 #include "engine/notes.h"
 #include "engine/steps/skeleton.h"
 #include "engine/work.h"
@@ -14,6 +15,7 @@ typedef struct RenewOptions {
         bool pauses;  /* the job ends after the first phase */
         bool resumes; /* it goes on after an earlier job's first phase */
         bool drops_names, partial;
+        bool starts_over; /* an earlier first phase is given up */
 } RenewOptions;
 DECLARE_RECORD_PART(RenewOptions, renew_options);
 
@@ -63,22 +65,10 @@ int outside_clients_advise(Work *w, char **reterr) _must_check_;
 
 /* ---- first-phase.c: the package between the two jobs of a renewal; only root can read it ---- */
 
-#define FIRST_PHASE_RECORD DHETCD_STATE_DIR "/renewal.json"
-
-typedef struct FirstPhase {
-        Pool *pool;
-        const char *job;
-        bool force;
-        const char *cluster_id;
-        char *const *members; /* their addresses */
-} FirstPhase;
-DECLARE_RECORD(FirstPhase, first_phase);
-
-/* Returns 1 and the first phase that was done for exactly these members, else 0. */
-int first_phase_find(const Work *w, FirstPhase *ret, char **reterr) _must_check_;
-int first_phase_keep(const Work *w, char **reterr) _must_check_;
-int first_phase_take(const Work *w, char **reterr) _must_check_; /* as the job's package */
-int first_phase_forget(char **reterr) _must_check_;
+/* Reads the history. Returns 1 if it has a first phase for exactly these members, else 0. */
+int first_phase_find(const Work *w, History *ret, char **reterr) _must_check_;
+int first_phase_take(const Work *w, char **reterr) _must_check_;     /* as the job's package */
+int first_phase_describe(Work *w, HistoryEntry *entry) _must_check_; /* Plan.describe_entry */
 
 /* ---- renew-trust.c ---- */
 

@@ -7,6 +7,7 @@ DEFINE_RECORD(RenewOptions, renew_options,
         FIELD(pauses, .key = "first-phase"),
         FIELD(drops_names, .key = "drop-names"),
         FIELD(partial),
+        FIELD(starts_over, .key = "start-over"),
         FIELD(resumes, .key = "continue"));
 
 DEFINE_RECORD(RenewNotes, renew_notes,
@@ -17,12 +18,6 @@ DEFINE_RECORD(RenewNotes, renew_notes,
         FIELD(new_ca, .key = "new-ca"),
         FIELD(tls, .key = "renewed-tls"),
         FIELD(pauses));
-
-DEFINE_RECORD(FirstPhase, first_phase,
-        FIELD(job),
-        FIELD(force),
-        FIELD(cluster_id),
-        FIELD(members));
 /* clang-format on */
 
 const TlsFacts *renewed_tls(const Work *w, const char *address, Pool **pool) {

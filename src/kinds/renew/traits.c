@@ -4,6 +4,7 @@
 
 static const JobOption options[] = {
         JOB_FLAG("first-phase", "Stop once all members and clients trust the new certificates"),
+        JOB_FLAG("start-over", "Give up the first phase of an earlier renewal"),
         JOB_FLAG("continue", "Continue after the first phase, once all clients have the new files"),
         JOB_FLAG("drop-names", "Accept new certificates that lack names or uses of the old ones"),
         JOB_FLAG("partial", "Renew expired certificates although members are off or damaged"),

@@ -4,6 +4,7 @@
  * there is to go on with. It reports the plan, and without --yes-i-lose-quorum that is the end. */
 
 #include "basic/error.h"
+#include "disk/history/history.h"
 #include "disk/lock-file.h"
 #include "engine/command-line.h"
 #include "engine/gather.h"
@@ -108,7 +109,7 @@ static void warn_of_undecided_restore(Work *w, const HostFacts *own) {
         _cleanup_(portable_plan_done) PortablePlan stuck = {};
 
         if (restore_backup(w) || !find_stuck_plan(own, &stuck) || !streq(stuck.job.kind, "restore") ||
-            stuck.plan.decided)
+            stuck.plan.decided || history_has_decision(own->lock.job))
                 return;
 
         work_event(w, EVENT_RESCUE_PLAN, LOG_WARNING, NULL,

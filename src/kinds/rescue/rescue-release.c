@@ -3,15 +3,21 @@
 /* force-new-cluster is for one start: with it, every later start would throw out what was added meanwhile. */
 
 #include "basic/error.h"
+#include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "rescue.h"
 
 static int rescue_release_check(void *world, char **reterr) {
         Work *w = world;
+        int r;
 
-        return OPTIONS(w, restore_options).backup && rescue_has_answered(w)
-                       ? skip_step(reterr, "a restored backup needs no force-new-cluster")
-                       : 1;
+        r = history_decide(w, reterr);
+        if (r < 0)
+                return r;
+
+        if (OPTIONS(w, restore_options).backup && rescue_has_answered(w))
+                return skip_step(reterr, "a restored backup needs no force-new-cluster");
+        return 1;
 }
 
 static int rescue_release_apply(void *world, char **reterr) {

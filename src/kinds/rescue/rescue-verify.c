@@ -8,7 +8,6 @@
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 
-/* The worker that later stops the members that were left out asks this member by its ID. */
 static int record_cluster(Work *w, Host *own, char **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
@@ -22,10 +21,7 @@ static int record_cluster(Work *w, Host *own, char **reterr) {
         r = restore_act(w, own, w->step->name, "finish", reterr);
         if (r < 0)
                 return r;
-        r = work_save_plan(w, reterr);
-        if (r < 0)
-                return r;
-        return left_out_record(w, reterr);
+        return work_save_plan(w, reterr);
 }
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */

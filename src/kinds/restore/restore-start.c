@@ -6,6 +6,7 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/recover/left-out.h"
@@ -47,27 +48,19 @@ static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), Ho
 
 /* ---- the decision ---- */
 
-static int record_on_host(Work *w, Host *h, char **reterr) {
-        _cleanup_json_ json_t *plan = NULL;
-        int r;
-
-        r = work_portable_plan(w, &plan, reterr);
-        if (r < 0)
-                return r;
-        return lock_for_job(w, h, (LockRequest){ .plan = plan }, reterr);
-}
-
 static int record_decision(Work *w, char **reterr) {
         int r;
 
-        if (NOTES(w, restore_notes).decision_recorded)
+        if (NOTES(w, restore_notes).decision_recorded && history_has_decision(w->job))
                 return 0;
 
         w->roster.decided = true;
         r = work_save_plan(w, reterr);
         if (r < 0)
                 return r;
-        r = on_majority(w, NULL, record_on_host, reterr);
+        r = history_decide(w, reterr);
+        if (r < 0 && r != -ESTALE && go_on_without_silent(w))
+                r = history_decide(w, reterr);
         if (r < 0)
                 return r;
         return NOTE(w, restore_notes, decision_recorded, true, reterr);
@@ -139,7 +132,7 @@ int restore_finish_host(Work *w, Host *h, char **reterr) {
                 return 0;
 
         w->roster.decided = true;
-        r = record_on_host(w, h, reterr);
+        r = history_tell_decision(w, h, reterr);
         if (r < 0)
                 return r;
         return start_member(w, h, reterr);
@@ -150,9 +143,6 @@ static int restore_start_apply(void *world, char **reterr) {
         int r;
 
         r = record_decision(w, reterr);
-        if (r < 0)
-                return r;
-        r = left_out_record(w, reterr);
         if (r < 0)
                 return r;
         return on_majority(w, is_member, restore_finish_host, reterr);

@@ -5,10 +5,10 @@
  *
  *   1. Restored data is staged beside the present data of every member, while the cluster runs.
  *   2. Every member is blocked from starting, and then stopped, and its data swapped.
- *   3. The decision is recorded in every host's copy of the plan. Only then is any member unblocked.
+ *   3. The decision is an entry in every host's history. Only then is any member unblocked.
  *
  * The job's own host goes forward once its log has the intent to decide. A host that takes the job over goes forward if
- * any host's plan has the decision, and else back. */
+ * any host has the decision, and else back. */
 
 #include "engine/backup/proof.h"
 #include "engine/left-to-do.h"

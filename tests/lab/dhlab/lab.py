@@ -107,6 +107,8 @@ class Lab:
         if self.etcd_dir:
             etcd.check_runs(self.hosts[0], self.etcd_dir)
         cluster.create(self, self.members_at_start, self.keys)
+        if self.dhetcd:
+            self.all(lambda h: h.skip_exchange())
         self.mark("cluster")
         if self.vm:
             self.move_to_machines()

@@ -43,6 +43,7 @@ class Site(Lab):
     def boot_all(self):
         self.all(lambda h: (h.start(), h.wait_booted()))
         self.wait_healthy(self.members_at_start)
+        self.all(lambda h: h.skip_exchange())
 
 
 def copy(a, b):

@@ -24,6 +24,7 @@ ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compar
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
              "host.DeliverBackup.", "host.TryMember.", "host.PruneData.",
+             "host.NoteHistory.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 
@@ -42,7 +43,7 @@ TAKEOVER = Way(shape="takeover", ends=("rolled-back",))
 EARLY = Way(ends=("succeeded", "rolled-back", "refused"))
 WAYS = {
     "host.Describe": EARLY, "host.AdminUser": EARLY._replace(roles=("job", "new")), "host.Survey": EARLY, "host.Lock": EARLY,
-    "host.Snapshot": EARLY,
+    "host.Snapshot": EARLY, "host.ReadHistory": EARLY, "host.WriteHistory": Way(ends=("succeeded",)),
     "host.Unlock": Way(ends=("succeeded",)),
     "host.Settings": Way(roles=("job",)),
     "host.Generate": Way(roles=("job",)),

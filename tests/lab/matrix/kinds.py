@@ -7,6 +7,7 @@ import typing
 import zlib
 
 from . import contents, daemon, faults, jobs, leaving, maintaining, oracle, points, rehearsal, repair, rescue, restore, stuck
+from . import returned
 from .bench import Site
 from .nightly import Nightly
 from .unit import Unit
@@ -145,8 +146,8 @@ KINDS = {"": Addition(), "pair": Pair(), "taken": Taken(), "daemon": daemon.Daem
          "stuck": stuck.Stuck(), "repair": repair.Repair(),
          "remove": leaving.Removal(), "replace": leaving.Replacement(), "replace-dead": leaving.DeadReplacement(),
          "defrag": maintaining.Defrag(), "renew": maintaining.Renew(), "renew-expired": maintaining.RenewExpired(),
-         "rehearse": rehearsal.Rehearsal(), "nightly": Nightly()}
-OTHERS = ("rescue", "rescue-snapshot", "restore",
+         "returned": returned.Returned(), "rehearse": rehearsal.Rehearsal(), "nightly": Nightly()}
+OTHERS = ("rescue", "rescue-snapshot", "restore", "returned",
           "stuck", "repair", "remove", "replace", "replace-dead", "rehearse", "nightly",
           "defrag", "renew", "renew-expired")  # with labs of their own
 FAULTS = (*faults.FAULTS, *(f for f in daemon.Daemon.faults if f not in faults.FAULTS))

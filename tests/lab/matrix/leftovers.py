@@ -15,7 +15,7 @@ OURS = ("dhetcd-recover", "dhetcd-add")
 # As the kernel cuts their names.
 PROCESSES = ("ssh", "dhetcd-worker", "systemd-stdio-b")
 UNITS = ("dhetcd-job-", "dhetcd-exec-", "dhetcd-host-", "dhetcd-probe-", "dhetcd-install-", "dhetcd-installer-",
-         "dhetcd-etcd-", "dhetcd-proof-", "dhetcd-trial-", "dhetcd-watch-")
+         "dhetcd-etcd-", "dhetcd-proof-", "dhetcd-trial-")
 
 
 def lines(lab, host, argv):

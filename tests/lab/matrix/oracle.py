@@ -236,6 +236,8 @@ def check_host_records(lab, job, state, hosts=None):
 
 # -- nothing left, nothing more to do ---------------------------------------------------------------
 def check_nothing_left(lab, hosts=None, but=()):
+    if not all(h.init_pid() for h in lab.hosts):  # the others wait for that host, as they should
+        lab.all(lambda h: h.init_pid() and h.skip_exchange())
     left = []
 
     def nothing():

@@ -163,7 +163,7 @@ class Rescue(daemon.AtWork):
         check_restart(lab)
         lab.check_clients("dh1", complete=True)
         lab.check_packages("dh1")
-        lab.exec("dh1", ["systemctl", "stop", "dhetcd-recover.timer", f"dhetcd-watch-{job}"])  # it waits for dh2
+        lab.exec("dh1", ["systemctl", "stop", "dhetcd-recover.timer", "dhetcd-history"])  # it waits for dh2
         oracle.check_nothing_left(lab, lab.hosts[:1])
 
     def check_keys(self, found, keys):

@@ -24,6 +24,7 @@ class Kind:
 
 # By the name of the folder in src/kinds.
 KINDS = {
+    "abandon": Kind("abandon --yes 10.128.1.150", "abandon-decide.after-intent", prepare="split"),
     "add": Kind("add {new}", "promote.before-intent"),
     "backup": Kind("backup", "save.applied", "refused", prove="has_saved"),
     "defrag": Kind("defrag --yes --force", "defrag.applied", prove="has_restarted_all"),
@@ -140,6 +141,15 @@ class KindCase(LabCase):
         for voter in self.voters_after[1:]:
             self.lab.cut_power(voter)
         self.voters_after, self.has_quorum = self.voters_after[:1], False
+
+    def split(self):
+        """dh2, which a rescue has left out, returns while dh1 is out of reach, and is rescued too."""
+        self.lab.cut_link("dh1")
+        self.lab.boot("dh2", wait=False)
+        self.wait("dh2 is up", self.lab.host("dh2").reachable)
+        self.lab.exec("dh2", ["dhetcd", "rescue", "--yes-i-lose-quorum"], timeout=300)
+        self.lab.fix_link("dh1")
+        self.has_quorum = False  # the hosts are not one cluster
 
     # -- proofs -----------------------------------------------------------------------------
     def is_as_before(self):

@@ -316,7 +316,8 @@ class LabCase(unittest.TestCase):
             self.assertIn("initial-cluster-state: new\n", text)
 
     def assert_nothing_left(self):
-        """No lock, unit, ssh process or temporary file."""
+        """No lock, unit, ssh process or temporary file, once the hosts have exchanged their histories."""
+        self.wait("no history is being exchanged", lambda: not any(h.path("/run/dhetcd-history").exists() for h in self.lab.hosts))
         for host in self.lab.hosts:
             units = self.lab.exec(host.name, ["systemctl", "list-units", "--plain", "--no-legend", "--all",
                                               "dhetcd-job-*", "dhetcd-exec-*", "dhetcd-host-*", "dhetcd-etcd-*",

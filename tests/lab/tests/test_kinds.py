@@ -26,7 +26,7 @@ class KindsThatGrow(BothEnds):
 
 
 class KindsThatShrink(BothEnds):
-    seconds, kinds = 55, ("replace", "remove", "rescue")
+    seconds, kinds = 55, ("replace", "remove", "rescue", "abandon")
     lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "same"}, **BUILD}
 
 

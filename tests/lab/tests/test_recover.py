@@ -430,15 +430,7 @@ class HostGone(RecoverCase):
 
     def boot_and_follow(self, host):
         self.lab.boot(host)
-        jobs = self.lab.host("dh1").path("/var/lib/dhetcd/jobs")
-        list_units = ["systemctl", "list-units", "--all", "--no-legend", "dhetcd-job-*"]
-
-        def followed():
-            if list(jobs.glob("*/lost-hosts.json")):
-                self.assertEqual(self.dhetcd("recover", "--all").returncode, SUCCEEDED)
-                return False
-            return self.lab.exec("dh1", list_units).stdout == ""
-        self.wait(f"{host} is on the side of the others", followed, 90)
+        self.wait(f"{host} has caught up", self.lab.host(host).path("/run/dhetcd/in-line").exists, 90)
         self.assert_nothing_left()
 
     def need_dh4(self):

@@ -67,7 +67,7 @@ class RescueCase(LabCase):
             self.lab.boot(name, wait=False)
         self.wait(f"{name} answers", lambda: host.init_pid() and host.reachable())
         self.lab.exec(name, ["systemctl", "disable", "--now", "dh-etcd"])
-        watchers = ["systemctl", "list-units", "--no-legend", "dhetcd-watch-*"]
+        watchers = ["systemctl", "list-units", "--no-legend", "dhetcd-history.service"]
         self.wait(f"{name} was seen to", lambda: not self.lab.exec("dh1", watchers).stdout, 120)
 
     def rescue_from(self, snapshot):

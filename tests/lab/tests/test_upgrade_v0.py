@@ -148,7 +148,7 @@ class UpgradeFromV0(UpgradeCase):
 
     def check_purge(self, added):
         backups = {self.lab.host("dh1").path(b["path"]).read_bytes() for b in self.ask("backup", "--list")}
-        self.lab.exec("dh1", ["sh", "-c", f"rm {JOBS}/*/lost-hosts.json"])  # the rescue's members never return
+        self.lab.exec("dh1", ["sh", "-c", "touch /run/dhetcd/in-line"])  # the rescue's members never return
         self.assertIn("were moved to /var/backups/dhetcd", self.lab.exec("dh1", ["dpkg", "--purge", "dhetcd"]).stderr)
         kept = self.lab.host("dh1").path("/var/backups/dhetcd")
         self.assertLessEqual(backups, {p.read_bytes() for p in kept.iterdir()})

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* dhetcd history. */
+
+#include "cli/cli.h"
+#include "cli/pager.h"
+#include "cli/table.h"
+#include "protocol/history-change.h"
+
+static const Column columns[] = {
+        { "WHEN", "when", CELL_TIME },
+        { "JOB", "job" },
+        { "WHAT", "what" },
+        { "RESULT", "outcome" },
+        { "MEMBERS", "members", .right = true, .spare = true },
+        { "HOST", "host" },
+        { "REQUESTED BY", "by" },
+};
+
+static char *describe_change(const HistoryChange *c) {
+        bool has_nodes = strv_length(c->nodes) > 0;
+        _cleanup_free_ char *addresses = strv_join(has_nodes ? c->nodes : c->left, " ");
+
+        if (!addresses)
+                return NULL;
+        if (!*addresses)
+                return strdup(c->kind);
+        return format("%s%s %s", c->kind, has_nodes ? "" : " without", addresses);
+}
+
+static json_t *change_to_row(const HistoryChange *c) {
+        _cleanup_free_ char *what = describe_change(c), *by = requester_to_string(&c->requested_by);
+
+        return json_pack("{sI ss ss ss sI ss? ss?}", "when", (json_int_t) c->usec, "job", c->job, "what", what,
+                         "outcome", c->outcome, "members", (json_int_t) strv_length(c->members), "host", c->host, "by",
+                         by);
+}
+
+int verb_history(int argc, char **argv) {
+        _cleanup_(history_changes_done) HistoryChanges changes = {};
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_json_ json_t *rows = json_array();
+        json_t *json;
+        int k;
+
+        password_agent_open();
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = client_ask_array(bus, "GetHistory", history_changes_type(), &changes, &json);
+        if (k != EXIT_DONE)
+                return k;
+
+        pager_open();
+        if (args.json != JSON_OFF)
+                return print_json(json);
+
+        FOREACH_ITEM (change, &changes, items)
+                if (json_array_append_new(rows, change_to_row(change)) < 0)
+                        return client_fail(-ENOMEM);
+
+        k = table_show(columns, ELEMENTSOF(columns), rows);
+        if (args.legend)
+                printf("\n%zu change%s.%s\n", changes.n_items, changes.n_items == 1 ? "" : "s",
+                       changes.n_items > 0 ? " For details, on the job's host: dhetcd show JOB" : "");
+        return k;
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "history-list.h"
+
+#include "basic/json-util.h"
+#include "protocol/history-change.h"
+
+static json_t *describe_change(const HistoryEntry *e) {
+        _cleanup_strv_ char **members = entry_members(e), **left = NULL, **missed = NULL;
+        const char *ended = NULL;
+
+        FOREACH_ITEM (host, e, hosts) {
+                if (streq(host->left_by, e->job) && strv_append(&left, host->address) < 0)
+                        return NULL;
+                if (host->missed > 0 && strv_append(&missed, host->address) < 0)
+                        return NULL;
+        }
+        STRV_FOREACH (job, e->ends)
+                if (!streq(*job, e->job))
+                        ended = *job;
+
+        const HistoryChange change = {
+                .entry = e->id,
+                .job = e->job,
+                .kind = e->kind,
+                .nodes = e->nodes,
+                .usec = e->usec,
+                .host = e->host,
+                .requested_by = e->requested_by,
+                .outcome = e->outcome,
+                .taken_over = strv_contains(e->ends, e->job),
+                .ended_job = ended,
+                .members = members,
+                .left = left,
+                .missed = missed,
+                .etcd_cluster_id = e->etcd_cluster_id,
+                .unfinished = e->unfinished ? e->unfinished->what : NULL,
+        };
+
+        return record_write(history_change_type(), &change);
+}
+
+int history_list_changes(const History *h, json_t **ret) {
+        _cleanup_(history_entry_done) HistoryEntry previous = {};
+        _cleanup_json_ json_t *list = json_array();
+
+        for (unsigned n = 1; n <= h->n; n++) {
+                HistoryEntry e;
+                int r;
+
+                r = history_get(h, n, &e);
+                if (r < 0)
+                        return r;
+
+                if (streq(e.job, previous.job) && streq(e.kind, previous.kind))
+                        (void) json_array_remove(list, json_array_size(list) - 1);
+                history_entry_done(&previous);
+                previous = e;
+
+                if (json_array_append_new(list, describe_change(&e)) < 0)
+                        return -ENOMEM;
+        }
+
+        *ret = TAKE_PTR(list);
+        return 0;
+}

@@ -1,0 +1,7 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "disk/history/history.h"
+
+/* Returns an array of HistoryChange. Of several entries of one job in a row, the last counts. */
+int history_list_changes(const History *h, json_t **ret) _must_check_;

@@ -1,0 +1,291 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* ReadHistory, WriteHistory and NoteHistory. Only dhetcdd writes this host's history and its state. */
+
+#include "history-methods.h"
+
+#include <unistd.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "disk/history/compare.h"
+#include "disk/lock-file.h"
+
+#define PAGE_SIZE_MAX (1024U * 1024U)
+
+typedef struct Own {
+        History history;
+        HistoryStatus status;
+} Own;
+
+static void own_done(Own *own) {
+        history_done(&own->history);
+        history_status_done(&own->status);
+}
+
+static int read_undamaged(HostOperation *op, Own *own) {
+        int r;
+
+        r = history_read_own(&own->history, &own->status);
+        if (r < 0)
+                return r;
+
+        if (own->status.damage)
+                return fail(&op->why, -EBADMSG, "%s; on that host, run: " HISTORY_REPAIR, own->status.damage);
+        return 0;
+}
+
+static void ask_for_unit(sd_bus *bus, const char *method, const char *unit) {
+        (void) sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method, NULL, NULL,
+                                        "ss", unit, "replace");
+}
+
+void history_wake(sd_bus *bus) {
+        (void) unlink(HISTORY_IN_LINE);
+        ask_for_unit(bus, "RestartUnit", HISTORY_UNIT);
+}
+
+/* A worker of 1.1.0 names no entry. It may be the watcher, or the restore, of a host that has left the cluster. */
+static bool is_fenced(const HostOperation *op, const HistoryEntry *last) {
+        const char *entry = op->request.call.entry;
+        const EntryHost *caller = entry_find_host(last, op->by);
+
+        if (!last->id || streq(last->job, op->job))
+                return false;
+        if (entry)
+                return !streq(entry, last->id) && entry_number(entry) <= last->number;
+        return strv_contains(last->ends, op->job) || (op->request.lock.reopen && caller && caller->left_by);
+}
+
+/* A damaged history fences nothing, so that a job can still be rolled back. No new job begins with one. */
+int history_check_caller(HostOperation *op) {
+        _cleanup_(history_done) History h = {};
+
+        if (history_load(HISTORY_PATH, &h, NULL) < 0 || !is_fenced(op, &h.last))
+                return 0;
+
+        op->error_name = DHETCD_ERROR_TAKEN_OVER;
+        return fail(&op->why, -ESTALE,
+                    "the cluster has gone on without job %s: its last change is job %s (%s); see: dhetcd history",
+                    op->job, h.last.job, SHORT(h.last.kind));
+}
+
+int host_do_read_history(HostOperation *op) {
+        const ReadHistoryRequest *q = &op->request.read_history;
+        _cleanup_(own_done) Own own = {};
+        _cleanup_free_ char *page = NULL;
+        int r;
+
+        r = history_read_own(&own.history, &own.status);
+        if (r < 0)
+                return r;
+
+        if (q->from > 0 && q->from <= own.history.n) {
+                const char *lines = history_lines(&own.history, q->from - 1);
+                const char *end = memrchr(lines, '\n', strnlen(lines, PAGE_SIZE_MAX));
+
+                own.status.lines = page = strndup(lines, (size_t) (end + 1 - lines));
+                if (!page)
+                        return -ENOMEM;
+        }
+
+        op->answer = history_status_write(&own.status);
+        return op->answer ? 0 : -ENOMEM;
+}
+
+/* ---- new entries ---- */
+
+static int refuse_as_busy(HostOperation *op, const char *why) {
+        op->error_name = DHETCD_ERROR_BUSY;
+        return fail(&op->why, -EBUSY, "%s", why);
+}
+
+static int make_next(HostOperation *op, const History *present, History *ret) {
+        const WriteHistoryRequest *q = &op->request.write_history;
+        int r;
+
+        if (!streq(q->expect, history_last_id(present)))
+                return refuse_as_busy(op, "its history has changed in the meantime");
+        if (q->keep > present->n)
+                return host_operation_refuse(op, "the history has only %u entries", present->n);
+
+        r = history_copy(present, q->keep, ret);
+        if (r < 0)
+                return r;
+
+        return history_splice(ret, q->keep, q->lines, &op->why);
+}
+
+/* A host that a job has locked hears that job alone, until the cluster has gone on without the host. */
+static int accept_from_others(HostOperation *op, Own *own, const History *next, const HostLock *lock) {
+        unsigned common = history_common(&own->history, next);
+        const EntryHost *self = entry_own_host(&next->last);
+        HistoryState *state = &own->status.state;
+        Kinship kinship;
+        int r;
+
+        r = history_compare(next, &own->history, &kinship);
+        if (r < 0)
+                return r;
+
+        if (kinship != KIN_AHEAD)
+                return host_operation_refuse(op, "these entries do not continue this host's history");
+
+        if (self && self->missed > common) {
+                if (state->behind == 0 || state->behind > common)
+                        state->behind = common + 1;
+                state->stale_lock = lock->job;
+                state->failure = NULL;
+        } else if (lock->job && state->behind == 0)
+                return refuse_as_busy(op, "a job has locked it");
+        return 0;
+}
+
+/* Entries that are replaced stay on the disk, for an audit. */
+static int set_aside(const History *h, char **reterr) {
+        _cleanup_free_ char *path = format(HISTORY_PATH ".%s", history_last_id(h));
+
+        if (!path)
+                return -ENOMEM;
+        return history_save(path, h, reterr);
+}
+
+static bool has_work(const HistoryEntry *last, const HistoryState *state) {
+        if (last->open && last->back)
+                return false;
+
+        FOREACH_ITEM (host, last, hosts)
+                if (host_is_awaited(state, host))
+                        return true;
+        return state->behind > 0 || strv_length(state->rivals) > 0;
+}
+
+int host_do_write_history(HostOperation *op) {
+        _cleanup_(host_lock_done) HostLock lock = {};
+        _cleanup_(history_done) History next = {};
+        _cleanup_(own_done) Own own = {};
+        HistoryState *state = &own.status.state;
+        int r;
+
+        r = read_undamaged(op, &own);
+        if (r < 0)
+                return r;
+
+        if (streq(op->request.write_history.result, own.status.last)) /* the call is repeated */
+                return 0;
+
+        r = host_lock_read(&lock, &op->why);
+        if (r < 0)
+                return r;
+
+        r = make_next(op, &own.history, &next);
+        if (r < 0)
+                return r;
+
+        if (lock.job && streq(lock.job, op->job)) {
+                r = host_lock_check(op);
+                if (streq(next.last.job, op->job) && !next.last.back)
+                        state->served_without = NULL; /* from now on the entry shows that this side is in use */
+        } else
+                r = accept_from_others(op, &own, &next, &lock);
+        if (r < 0)
+                return r;
+
+        if (!history_has(&next, own.status.last)) {
+                r = set_aside(&own.history, &op->why);
+                if (r < 0)
+                        return r;
+
+                state->heard = NULL; /* the numbers were those of other entries */
+        }
+
+        /* The state comes first: a host that has the entries must know that it has to catch up with them. */
+        r = history_state_save(HISTORY_STATE_PATH, state, &op->why);
+        if (r < 0)
+                return r;
+
+        HOST_FAILPOINT(op, "noted");
+        if (has_work(&next.last, state))
+                (void) unlink(HISTORY_IN_LINE);
+        r = history_save(HISTORY_PATH, &next, &op->why);
+        if (r < 0)
+                return r;
+
+        HOST_FAILPOINT(op, "written");
+
+        if (has_work(&next.last, state) && !op->request.write_history.quiet)
+                history_wake(sd_bus_message_get_bus(op->callers[0]));
+        return 0;
+}
+
+/* ---- the state ---- */
+
+/* The doctor's unit notifies when a finding appears or is gone. */
+static void call_doctor(HostOperation *op) {
+        ask_for_unit(sd_bus_message_get_bus(op->callers[0]), "StartUnit", "dhetcd-doctor.service");
+}
+
+static int take_rivals(HostOperation *op, HistoryState *state) {
+        char *const *rivals = op->request.note_history.rivals;
+        _cleanup_free_ char *list = strv_join(rivals, ", ");
+
+        if (!list)
+                return -ENOMEM;
+        STRV_FOREACH (address, rivals)
+                if (address_check(*address) < 0)
+                        return host_operation_refuse(op, "'%s' is not a valid host address", SHORT(*address));
+
+        if (*rivals && strv_length(state->rivals) == 0)
+                host_operation_event(op, EVENT_CLUSTER_SPLIT, LOG_CRIT, NULL,
+                                     "The etcd cluster is split: another cluster has gone on apart from this host, on "
+                                     "%s. Neither is stopped. To choose one, see: dhetcd doctor",
+                                     list);
+        if ((strv_length(rivals) > 0) != (strv_length(state->rivals) > 0))
+                call_doctor(op);
+        state->rivals = rivals;
+        return 0;
+}
+
+int host_do_note_history(HostOperation *op) {
+        const NoteHistoryRequest *q = &op->request.note_history;
+        _cleanup_json_ json_t *before = NULL, *after = NULL;
+        _cleanup_(own_done) Own own = {};
+        HistoryState *state = &own.status.state;
+        int r;
+
+        r = read_undamaged(op, &own);
+        if (r < 0)
+                return r;
+
+        if (!streq(q->expect, own.status.last))
+                return refuse_as_busy(op, "its history has changed in the meantime");
+
+        before = history_state_write(state);
+        if (q->rivals) {
+                r = take_rivals(op, state);
+                if (r < 0)
+                        return r;
+        }
+        if ((q->failure && !state->failure) || (q->caught_up && state->failure))
+                call_doctor(op);
+        state->failure = q->failure ?: state->failure;
+        state->heard = q->heard ?: state->heard;
+        state->served_without = q->served_without ?: state->served_without;
+        if (q->caught_up) {
+                state->behind = 0;
+                state->stale_lock = state->failure = NULL;
+        }
+
+        after = history_state_write(state);
+        if (!json_equal(before, after)) {
+                r = history_state_save(HISTORY_STATE_PATH, state, &op->why);
+                if (r < 0)
+                        return r;
+        }
+
+        if (q->in_line && state->behind == 0)
+                return write_file_durable(HISTORY_IN_LINE, "", 0, 0600, (uid_t) -1, (gid_t) -1);
+        if (q->wake)
+                ask_for_unit(sd_bus_message_get_bus(op->callers[0]), "StartUnit", HISTORY_UNIT);
+        return 0;
+}

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Mostly one history continues the other. They fork where a host wrote an entry and was cut off before the others had
+ * it. That is a split only if each side has done something that the other does not know of, and one of them has become
+ * a cluster of its own. Any other fork is of one etcd cluster, so all hosts only have to choose the same branch. */
+
+#include "compare.h"
+
+/* The entries at the end of a history that the other one neither has nor has ended. */
+typedef struct Branch {
+        unsigned length;
+        bool matters, founds;
+} Branch;
+
+static int is_known_to(const History *other, unsigned common, const HistoryEntry *e) {
+        _cleanup_(history_entry_done) HistoryEntry found = {};
+        int r;
+
+        /* A person has given up the side that made the entry. */
+        FOREACH_ITEM (host, &other->last, hosts)
+                if (host->abandoned && host->missed > common && entry_has_member(e, host->address))
+                        return true;
+
+        r = history_find_job(other, e->job, common, &found);
+        if (r <= 0)
+                return r;
+        if (strv_contains(found.ends, e->job))
+                return true;
+        return !strv_contains(e->ends, e->job) && streq(found.kind, e->kind) && found.back == e->back;
+}
+
+/* Each host has pruned the records of earlier releases by itself, so a missing import proves nothing by itself. */
+static bool matters(const HistoryEntry *e, const HistoryEntry *other) {
+        if (e->founds)
+                return true;
+        if (!e->imported)
+                return !e->back || entry_changes_members(e);
+
+        FOREACH_ITEM (host, e, hosts)
+                if (streq(host->left_by, e->job) && entry_has_member(other, host->address))
+                        return true;
+        return false;
+}
+
+static int find_branch(const History *h, const History *other, unsigned common, Branch *ret) {
+        *ret = (Branch){};
+        for (unsigned n = h->n; n > common; n--) {
+                _cleanup_(history_entry_done) HistoryEntry e = {};
+                int r;
+
+                r = history_get(h, n, &e);
+                if (r < 0)
+                        return r;
+
+                r = is_known_to(other, common, &e);
+                if (r < 0)
+                        return r;
+
+                if (r > 0)
+                        break;
+
+                ret->length++;
+                ret->matters |= matters(&e, &other->last);
+                ret->founds |= e.founds;
+        }
+        return 0;
+}
+
+static unsigned count_missed(const HistoryEntry *e) {
+        unsigned n = 0;
+
+        FOREACH_ITEM (host, e, hosts)
+                n += host->missed > 0;
+        return n;
+}
+
+static bool is_preferred(const History *a, const Branch *of_a, const History *b, const Branch *of_b) {
+        if (of_a->matters != of_b->matters)
+                return of_a->matters;
+        if (of_a->length != of_b->length)
+                return of_a->length > of_b->length;
+        if (a->last.open != b->last.open)
+                return b->last.open;
+        if (count_missed(&a->last) != count_missed(&b->last))
+                return count_missed(&a->last) > count_missed(&b->last);
+        if (a->n != b->n)
+                return a->n > b->n;
+        return strcmp(history_last_id(a), history_last_id(b)) > 0;
+}
+
+static int compare_forks(const History *a, const History *b, unsigned common, Kinship *ret) {
+        Branch of_a, of_b;
+        int r;
+
+        r = find_branch(a, b, common, &of_a);
+        if (r < 0)
+                return r;
+
+        r = find_branch(b, a, common, &of_b);
+        if (r < 0)
+                return r;
+
+        if (of_a.matters && of_b.matters && (of_a.founds || of_b.founds))
+                *ret = KIN_SPLIT;
+        else
+                *ret = is_preferred(a, &of_a, b, &of_b) ? KIN_AHEAD : KIN_BEHIND;
+        return 0;
+}
+
+int history_compare(const History *a, const History *b, Kinship *ret) {
+        unsigned common = history_common(a, b);
+
+        if (common == a->n && common == b->n)
+                *ret = KIN_SAME;
+        else if (common == b->n)
+                *ret = KIN_AHEAD;
+        else if (common == a->n)
+                *ret = KIN_BEHIND;
+        else if (!streq(a->last.cluster_id, b->last.cluster_id))
+                *ret = KIN_UNRELATED;
+        else
+                return compare_forks(a, b, common, ret);
+        return 0;
+}

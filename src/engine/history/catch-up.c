@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "catch-up.h"
+
+#include "basic/error.h"
+#include "basic/failpoint.h"
+#include "disk/lock-file.h"
+#include "engine/member-stop.h"
+#include "engine/recover/converge.h"
+#include "engine/retry.h"
+#include "engine/roster-file.h"
+#include "engine/steps/nodes.h"
+
+#define STEP_CATCH_UP "left-out" /* names the calls */
+
+typedef struct CatchUp {
+        Exchange *exchange;
+        const Peer *peer;
+        const History *history;
+        const EntryHost *self;
+        HostFacts facts;
+        bool configured; /* the job that had locked the host was the last to change the members, and is finished */
+} CatchUp;
+
+static void catch_up_done(CatchUp *c) {
+        host_facts_done(&c->facts);
+}
+
+/* The calls are made in the name of a job that has ended, with the host's copy of its plan where there is one. */
+static int open_work(const CatchUp *c, const char *job, const PortablePlan *plan, const char *coordinator, Work **ret,
+                     Host **ret_host, char **reterr) {
+        const Work *base = c->exchange->work;
+        _cleanup_(work_freep) Work *w = NULL;
+        Host *host = NULL;
+        int r;
+
+        r = work_new_probe(&plan->job, base->lookup, base->dir, base->cancel_fd, &w, reterr);
+        if (r < 0)
+                return r;
+
+        json_decref(TAKE_PTR(w->reporter.warnings)); /* it writes to the journal */
+        w->job = strdup(job);
+        if (!w->job)
+                return -ENOMEM;
+
+        if (plan->plan.hosts) {
+                r = work_take_roster(w, &plan->plan, "the job's plan", reterr);
+                if (r < 0)
+                        return r;
+        }
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (streq(h->address, c->self->address) && (!host || h->joins > 0))
+                        host = h;
+        if (!host) {
+                r = work_add_host(w, c->self->address, NULL, 0, NULL, NULL, 0, &host);
+                if (r < 0)
+                        return r;
+        }
+        host_set_lost(host, false);
+        host_client_set_entry(host->client, history_last_id(c->history));
+        r = host_client_set_coordinator(host->client, coordinator);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(w);
+        *ret_host = host;
+        return 0;
+}
+
+/* ---- the job that has locked the host ---- */
+
+static int try_to_finish(Work *w, void *host, char **reterr) {
+        return host_converge_forward(w, host, reterr);
+}
+
+/* The host is unlocked even if its member does not start, or no job could remove or replace that member. */
+static int finish_job(CatchUp *c, Work *w, Host *h, char **reterr) {
+        const EntryMark *changed = c->history->last.changed;
+        int finished, r;
+
+        FOREACH_HOST (node, w, HOSTS_NEW)
+                host_set_promoted(node, true);
+        w->roster.decided = w->roster.decided || w->roster.entry;
+
+        finished = work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC, .interval = VERIFY_INTERVAL },
+                              try_to_finish, h, reterr);
+        if (finished == -ECANCELED || finished == -ESHUTDOWN || finished == -ESTALE || (finished < 0 && !c->peer->own))
+                return finished;
+
+        r = host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        c->configured = changed && streq(changed->job, w->job);
+        return finished;
+}
+
+static int end_locking_job(CatchUp *c, char **reterr) {
+        const char *job = c->facts.lock.job;
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_(work_freep) Work *w = NULL;
+        const EntryHost *then;
+        bool is_own, missed;
+        Host *h;
+        int r;
+
+        r = history_find_job(c->history, job, 0, &entry);
+        if (r < 0)
+                return r;
+
+        is_own = streq(entry.job, job);
+        then = entry_find_host(&entry, c->self->address);
+        missed = then && then->missed > 0;
+
+        if (is_own && entry.number == c->history->n && (entry.open || !missed))
+                return fail(reterr, -EBUSY, "job %s is still at work", job);
+        if (!is_own && c->self->left_by)
+                return 0; /* an undo might start its etcd; the lock is taken over instead */
+
+        (void) host_plan_find(job, &plan);
+        r = open_work(c, job, &plan, c->facts.lock.coordinator, &w, &h, reterr);
+        if (r < 0)
+                return r;
+
+        r = host_recall(h->client, job, CALL_TIMEOUT, &records, reterr);
+        if (r < 0)
+                return r;
+
+        if (!entry.id) /* the job has ended on the other hosts without any change */
+                return host_unlock(h->client, job, NULL, CALL_TIMEOUT, reterr);
+        if (!is_own || entry.back)
+                return host_converge(w, h, /* forward= */ false, reterr);
+        if (c->self->left_by)
+                return 0;
+        if (plan.plan.hosts && !records.outcome && (missed || entry.open))
+                return finish_job(c, w, h, reterr);
+        return host_unlock(h->client, job, "succeeded", CALL_TIMEOUT, reterr);
+}
+
+/* ---- the last state ---- */
+
+/* Finds the entry in which each member's certificates have last changed. */
+static int add_certificates(const History *history, Work *w) {
+        size_t lacking = 0;
+
+        FOREACH_ITEM (host, &history->last, hosts)
+                lacking += host->member && host->certificate;
+
+        for (unsigned n = history->n; n > 0 && lacking > 0; n--) {
+                _cleanup_(history_entry_done) HistoryEntry e = {};
+                int r;
+
+                r = history_get(history, n, &e);
+                if (r < 0)
+                        return r;
+
+                FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                        const EntryHost *host = entry_find_host(&e, h->address);
+
+                        if (h->facts.tls || !host || !host->tls)
+                                continue;
+                        h->facts.tls = tls_facts_copy(&(TlsFacts){ .client = *host->tls }, &h->facts.pool);
+                        if (!h->facts.tls)
+                                return -ENOMEM;
+                        lacking--;
+                }
+        }
+        return 0;
+}
+
+static int by_member_name(const void *a, const void *b) {
+        return strverscmp(((const RosterHost *) a)->name ?: "", ((const RosterHost *) b)->name ?: "");
+}
+
+static int plan_last_state(const HistoryEntry *last, PortablePlan *ret) {
+        RosterHost *hosts = pool_calloc(&ret->pool, last->n_hosts, sizeof(RosterHost));
+        size_t n = 0;
+
+        if (!hosts)
+                return -ENOMEM;
+
+        FOREACH_ITEM (host, last, hosts)
+                if (host->left_by || (host->member && host->name && host->peer_url))
+                        hosts[n++] = (RosterHost){
+                                .address = host->address,
+                                .hostname = host->hostname,
+                                .name = host->name,
+                                .number = host->member,
+                                .peer_url = host->peer_url,
+                                .client_url = host->client_url,
+                                .member = host->member,
+                                .leaves = !host->member,
+                        };
+        qsort(hosts, n, sizeof(RosterHost), by_member_name);
+        ret->plan = (RosterRecord){ .cluster_id = last->cluster_id, .hosts = hosts, .n_hosts = n };
+        return 0;
+}
+
+static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
+        _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
+        _cleanup_json_ json_t *values =
+                json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+        int r;
+
+        if (!values)
+                return -ENOMEM;
+        r = add_certificates(c->history, w);
+        if (r < 0)
+                return r;
+
+        r = nodes_membership(w, NODES_REHEARSAL, &membership);
+        if (r < 0)
+                return r;
+
+        const ConfigureRequest request = { .values = c->self->member ? values : NULL,
+                                           .membership = &membership,
+                                           .renew = true };
+
+        return host_configure(h->client, w->job, STEP_CATCH_UP, &request, CALL_TIMEOUT, reterr);
+}
+
+static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+        int r;
+
+        if (c->self->left_by) {
+                r = member_retire(w, h, reterr);
+                if (r < 0)
+                        return r;
+
+                FAILPOINT("history", "catch-up", "stopped");
+
+                /* An earlier job may have blocked the start. 1.0.0 knows no block. */
+                r = host_restore(h->client, w->job, STEP_CATCH_UP, &(RestoreRequest){ .action = "unblock" },
+                                 w->config->step_timeout_usec, reterr);
+                if (r < 0 && r != -ENOPKG)
+                        return r;
+        }
+        return configure_host(c, w, h, reterr);
+}
+
+static int apply_last_state(CatchUp *c, const char *job, char **reterr) {
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_(work_freep) Work *w = NULL;
+        LockRequest lock = { .reopen = true };
+        int changed = 0, r;
+        Host *h;
+
+        r = host_recall(c->peer->client, job, CALL_TIMEOUT, &records, reterr);
+        if (r < 0)
+                return r;
+
+        lock.coordinator = records.by ?: c->exchange->peers->address;
+        if (!streq(records.lock.job, job))
+                lock.instead_of = c->facts.lock.job;
+        else if (c->peer->own || records.known)
+                lock.coordinator = records.lock.coordinator;
+
+        r = plan_last_state(&c->history->last, &plan);
+        if (r < 0)
+                return r;
+
+        r = open_work(c, job, &plan, lock.coordinator, &w, &h, reterr);
+        if (r < 0)
+                return r;
+
+        r = host_lock(h->client, job, &lock, CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        FAILPOINT("history", "catch-up", "locked");
+
+        if (streq(c->facts.cluster_id, c->history->last.cluster_id))
+                changed = change_host(c, w, h, reterr);
+        if (changed == -ECANCELED)
+                return changed;
+        FAILPOINT("history", "catch-up", "changed");
+
+        r = host_unlock(h->client, job, changed < 0 ? NULL : "succeeded", CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        return changed;
+}
+
+/* Returns the job in whose name the host gets the last state, or NULL if it has that state. */
+static const char *job_to_apply(const CatchUp *c) {
+        const EntryMark *changed = c->history->last.changed;
+
+        if (c->self->left_by)
+                return c->self->left_by;
+        if (!c->self->member || c->configured || !changed || changed->number < c->peer->status.state.behind)
+                return NULL;
+        return changed->job;
+}
+
+/* A host of an old release has not noted which job had locked it, so only a job that the history knows counts. */
+static bool has_stale_lock(const CatchUp *c) {
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+        if (!job_id_is_valid(c->facts.lock.job) || !c->facts.lock.coordinator)
+                return false;
+        if (c->peer->old)
+                return c->self->left_by || history_find_job(c->history, c->facts.lock.job, 0, &entry) > 0;
+        return streq(c->facts.lock.job, c->peer->status.state.stale_lock);
+}
+
+int peer_catch_up(Exchange *x, const Peer *p, char **reterr) {
+        _cleanup_(catch_up_done) CatchUp c = { .exchange = x, .peer = p, .history = peer_goal(p) };
+        const EntryHost unnamed = { .address = p->address };
+        int r;
+
+        c.self = peer_in_entry(p, &c.history->last) ?: &unnamed;
+        r = host_describe(p->client, CALL_TIMEOUT, &c.facts, reterr);
+        if (r < 0)
+                return r;
+
+        FAILPOINT("history", "catch-up", "begin");
+
+        if (has_stale_lock(&c) && !(streq(c.facts.lock.job, c.self->left_by) && !c.history->last.back)) {
+                r = end_locking_job(&c, reterr);
+                if (r < 0)
+                        return r;
+
+        } else if (c.facts.lock.job && !streq(c.facts.lock.job, job_to_apply(&c)))
+                return fail(reterr, -EBUSY, "job %s is still at work", c.facts.lock.job);
+
+        if (job_to_apply(&c)) {
+                r = apply_last_state(&c, job_to_apply(&c), reterr);
+                if (r < 0)
+                        return r;
+        }
+        FAILPOINT("history", "catch-up", "done");
+        return 0;
+}

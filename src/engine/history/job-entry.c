@@ -1,0 +1,514 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job-entry.h"
+
+#include "basic/error.h"
+#include "disk/history/compare.h"
+#include "disk/history/next-entry.h"
+#include "disk/lock-file.h"
+#include "engine/hosts.h"
+#include "engine/left-to-do.h"
+#include "engine/recover/lost-host.h"
+#include "engine/roster-file.h"
+#include "engine/steps/verify.h"
+#include "remote/history-calls.h"
+
+typedef struct Copy {
+        HistoryStatus status;
+        History history;
+} Copy;
+
+/* The histories of the job's hosts, and the one that they are to get. */
+typedef struct Copies {
+        Copy *items; /* in the order of the roster */
+        size_t n_items;
+        bool (*wanted)(const Work *w, const Host *h);
+        History next;
+        HistoryStatus own;
+} Copies;
+
+static void copy_done(Copy *copy) {
+        history_status_done(&copy->status);
+        history_done(&copy->history);
+}
+
+static void copies_done(Copies *copies) {
+        FOREACH_ITEM (copy, copies, items)
+                copy_done(copy);
+        free(copies->items);
+        history_done(&copies->next);
+        history_status_done(&copies->own);
+}
+
+/* A job that an earlier release has begun may have hosts that keep no history. Their status stays empty. */
+static int read_copy(Work *w, Host *h, void *userdata, char **reterr) {
+        Copies *copies = userdata;
+        Copy *copy = copies->items + (h - w->roster.hosts);
+        int r;
+
+        r = host_read_history(h->client, &copies->next, &copy->status, &copy->history, reterr);
+        if (r < 0 && r != -ENOPKG)
+                return r;
+        if (copy->status.damage)
+                return fail(reterr, -EBADMSG, "%s: %s; on that host, run: " HISTORY_REPAIR, h->address,
+                            SHORT(copy->status.damage));
+        return 0;
+}
+
+/* A repair from a host that is no member does not know the vendor's ID. */
+static const char *cluster_id_of(const Work *w) {
+        return streq(w->roster.cluster_id, "-") ? NULL : w->roster.cluster_id;
+}
+
+static int read_copies(Work *w, Copies *copies, char **reterr) {
+        const History none = {}, *best = &none;
+        int r;
+
+        copies->items = calloc(w->roster.n_hosts, sizeof(Copy));
+        if (!copies->items)
+                return -ENOMEM;
+        copies->n_items = w->roster.n_hosts;
+
+        r = history_read_own(&copies->next, &copies->own);
+        if (r < 0)
+                return r;
+
+        r = on_hosts_with(w, copies->wanted, read_copy, copies, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const History *offer = &copies->items[h - w->roster.hosts].history;
+                Kinship kinship;
+
+                if (cluster_id_of(w) && !streq(offer->last.cluster_id, cluster_id_of(w)))
+                        continue;
+                if (!w->roster.entry && !w->taken_over_from && h->joins > 0) /* a new node has no say */
+                        continue;
+                r = history_compare(offer, best, &kinship);
+                if (r < 0)
+                        return r;
+
+                if (kinship == KIN_SPLIT && h->number > 0)
+                        return fail(reterr, -EUCLEAN,
+                                    "%s belongs to the other side of a split cluster; see: dhetcd doctor", h->address);
+                if (kinship == KIN_AHEAD)
+                        best = offer;
+        }
+        return history_copy(best, best->n, &copies->next);
+}
+
+static int write_copy(Work *w, Host *h, void *userdata, char **reterr) {
+        Copies *copies = userdata;
+        Copy *copy = copies->items + (h - w->roster.hosts);
+        int r;
+
+        if (!copy->status.last)
+                return 0;
+        r = host_write_history(h->client, w->job, &copy->history, &copies->next, /* quiet= */ false, reterr);
+        if (r < 0)
+                return r;
+
+        copy->status.last = NULL;
+        return 0;
+}
+
+static int write_copies(Work *w, Copies *copies, char **reterr) {
+        int r;
+
+        r = write_copy(w, work_this_host(w), copies, reterr);
+        if (r < 0)
+                return r;
+
+        return on_hosts_with(w, copies->wanted, write_copy, copies, reterr);
+}
+
+/* ---- the beginning ---- */
+
+static int take_member_list(HistoryEntry *e, Work *w) {
+        const EtcdMembers *list = w->roster.examined;
+        RosterHost *hosts = pool_calloc(&e->pool, list->n, sizeof(RosterHost));
+        size_t n = 0;
+
+        if (!hosts)
+                return -ENOMEM;
+
+        for (const EtcdMember *m = list->items; m < list->items + list->n; m++) {
+                const Host *h = work_find_member(w, m->id);
+                const EntryHost *known = h ? entry_find_host(e, h->address) : NULL;
+
+                /* etcd still lists a member of a side that was abandoned. */
+                if (!h || m->learner || !*m->name ||
+                    (known && known->abandoned && (host_leaves(h) || !streq(h->facts.unit.active_state, "active"))))
+                        continue;
+                hosts[n++] = (RosterHost){
+                        .address = h->address,
+                        .name = m->name,
+                        .number = 1,
+                        .peer_url = h->peer_url,
+                        .client_url = h->client_url,
+                        .member = true,
+                        .lost = known && known->missed > 0 && host_is_lost(h),
+                };
+        }
+        return entry_take_roster(e, &(RosterRecord){ .hosts = hosts, .n_hosts = n }, /* removed= */ false);
+}
+
+static int adopt_changes(Work *w, Copies *copies, char **reterr) {
+        const char *known_id = copies->next.last.etcd_cluster_id;
+        _cleanup_(history_entry_done) HistoryEntry e = {
+                .kind = ENTRY_ADOPTION,
+                .host = work_this_host(w)->address,
+                .usec = now_real(),
+                .outcome = "succeeded",
+                .etcd_cluster_id = ID_TEXT(w->roster.examined->cluster_id),
+        };
+        int r;
+
+        e.job = entry_short_digest(&e, w->job);
+        if (!e.job)
+                return -ENOMEM;
+        r = entry_begin(&e, &copies->next, &copies->own.state);
+        if (r < 0)
+                return r;
+
+        r = take_member_list(&e, w);
+        if (r < 0)
+                return r;
+
+        r = entry_end(&e, &copies->next);
+        if (r < 0)
+                return r;
+
+        if (!entry_changes_members(&e) && (!known_id || streq(known_id, e.etcd_cluster_id)))
+                return 0;
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                   "The cluster was changed without dhetcd since job %s. Its history now has etcd's member list",
+                   copies->next.last.job);
+        return history_append(&copies->next, &e, reterr);
+}
+
+/* A job without a node is about hosts, and not about their cluster. */
+static bool has_nodes(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->number > 0)
+                        return true;
+        return false;
+}
+
+int history_join(Work *w, char **reterr) {
+        _cleanup_(copies_done) Copies copies = {};
+        int r;
+
+        if (!has_nodes(w))
+                return 0;
+
+        r = read_copies(w, &copies, reterr);
+        if (r < 0)
+                return r;
+
+        if (copies.next.n > 0 && w->roster.examined && !w->request->ends_job) {
+                r = adopt_changes(w, &copies, reterr);
+                if (r < 0)
+                        return r;
+        }
+        r = write_copies(w, &copies, reterr);
+        if (r < 0)
+                return r;
+
+        return work_set_entry(w, history_last_id(&copies.next));
+}
+
+/* ---- the job's own entries ---- */
+
+int entry_describe_job(const Work *w, const char *host, HistoryEntry *e, char **reterr) {
+        _cleanup_free_ char *path = format("%s/job.json", w->dir);
+        _cleanup_(job_record_done) JobRecord record = {};
+        Requester requester;
+        int r;
+
+        r = job_record_load(path, &record, reterr);
+        if (r < 0)
+                return r;
+
+        requester = job_record_requester(&record);
+
+        e->job = w->job;
+        e->kind = work_is_reverted(w) ? ENTRY_ROLLBACK : w->request->kind->name;
+        e->nodes = w->request->kind->nodes_max > 0 ? w->request->nodes : NULL;
+        e->host = host;
+        e->requested_by = (Requester){ pool_text(&e->pool, requester.user), pool_text(&e->pool, requester.unit) };
+        e->usec = now_real();
+        return 0;
+}
+
+static bool misses_end(const Host *h, bool back) {
+        if (back && h->hold == HOLD_LOCKED)
+                return true;
+        return host_is_lost(h) &&
+               (back ? h->hold == HOLD_UNDONE : h->number > 0 || host_leaves(h) || h->hold != HOLD_NONE);
+}
+
+static bool has_removed_member(Work *w) {
+        Aftermath aftermath = {};
+
+        if (w->request->kind->removes && w->plan->describe_aftermath)
+                w->plan->describe_aftermath(w, &aftermath);
+        return aftermath.changed_members;
+}
+
+static int take_job_hosts(Work *w, bool removed, HistoryEntry *e) {
+        RosterHost *hosts = pool_calloc(&e->pool, w->roster.n_hosts, sizeof(RosterHost));
+        size_t n = 0;
+
+        if (!hosts)
+                return -ENOMEM;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                bool misses = misses_end(h, e->back) || (removed && host_leaves(h));
+
+                if (host_is_lost(h) && !misses && entry_find_host(e, h->address))
+                        continue;
+                hosts[n] = host_to_record(h);
+                if (e->back && h->joins == 0 && (h->number > 0 || host_leaves(h)))
+                        hosts[n].member = true;
+                hosts[n++].lost = misses;
+        }
+        return entry_take_roster(e, &(RosterRecord){ .hosts = hosts, .n_hosts = n }, removed);
+}
+
+/* The stuck job may have locked hosts that are none of this one's. */
+static int take_ended_job(const Work *w, HistoryEntry *e) {
+        _cleanup_(portable_plan_done) PortablePlan stuck = {};
+
+        if (!job_id_is_valid(w->request->ends_job) || !host_plan_find(w->request->ends_job, &stuck))
+                return 0;
+
+        FOREACH_ITEM (from, &stuck.plan, hosts) {
+                const char *address = pool_text(&e->pool, from->address);
+                EntryHost *host;
+
+                if (!address || address_check(address) < 0 || work_find_host(w, address) || entry_find_host(e, address))
+                        continue;
+                host = entry_add_host(e, address);
+                if (!host)
+                        return -E2BIG;
+                host->missed = e->number;
+        }
+        return 0;
+}
+
+/* With them a host that returns late can make its clients trust the members. */
+static int take_certificates(const Work *w, HistoryEntry *e) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                EntryHost *host = entry_find_host(e, h->address);
+                const char *digest;
+                PortFacts *port;
+
+                if (!host || !host->member || !h->facts.tls || !h->facts.tls->client.chain)
+                        continue;
+                digest = entry_short_digest(e, h->facts.tls->client.chain);
+                port = pool_calloc(&e->pool, 1, sizeof(PortFacts));
+                if (!digest || !port)
+                        return -ENOMEM;
+                if (streq(digest, host->certificate))
+                        continue;
+
+                *port = (PortFacts){ .chain = h->facts.tls->client.chain, .anchor = h->facts.tls->client.anchor };
+                host->certificate = digest;
+                host->tls = port;
+        }
+        return 0;
+}
+
+static int list_ended_jobs(const Work *w, HistoryEntry *e) {
+        _cleanup_strv_ char **ends = NULL;
+
+        if (w->taken_over_from && strv_append(&ends, w->job) < 0)
+                return -ENOMEM;
+        if (e->founds && w->request->ends_job && strv_append(&ends, w->request->ends_job) < 0)
+                return -ENOMEM;
+        if (!ends)
+                return 0;
+
+        e->ends = pool_take_strv(&e->pool, TAKE_PTR(ends));
+        return e->ends ? 0 : -ENOMEM;
+}
+
+/* `e` has the outcome. */
+static int complete_entry(Work *w, const Copies *copies, bool removed, HistoryEntry *e, char **reterr) {
+        int r;
+
+        e->cluster_id = cluster_id_of(w);
+        e->founds = w->request->kind->leaves_out && !e->back;
+        if (!(e->founds && e->open))
+                e->etcd_cluster_id = pool_strdup(&e->pool, ID_TEXT(w->roster.etcd_cluster_id));
+
+        r = entry_describe_job(w, work_this_host(w)->address, e, reterr);
+        if (r < 0)
+                return r;
+
+        r = list_ended_jobs(w, e);
+        if (r < 0)
+                return r;
+
+        r = entry_begin(e, &copies->next, &copies->own.state);
+        if (r < 0)
+                return r;
+
+        r = take_job_hosts(w, removed, e);
+        if (r < 0)
+                return r;
+
+        if (!e->back) {
+                r = take_ended_job(w, e);
+                if (r < 0)
+                        return r;
+
+                r = take_certificates(w, e);
+                if (r < 0)
+                        return r;
+
+                if (w->plan->describe_entry) {
+                        r = w->plan->describe_entry(w, e);
+                        if (r < 0)
+                                return r;
+                }
+        }
+        return entry_end(e, &copies->next);
+}
+
+/* A job writes another entry if its outcome has changed, or if it has lost one more host. */
+static bool adds_nothing(const HistoryEntry *e, const HistoryEntry *last) {
+        if (!streq(e->job, last->job) || !streq(e->kind, last->kind))
+                return false;
+        if (e->open && !last->open && e->back == last->back)
+                return true;
+        if (!streq(e->outcome, last->outcome) || e->open != last->open || !streq(e->host, last->host))
+                return false;
+
+        FOREACH_ITEM (host, e, hosts) {
+                const EntryHost *old = entry_find_host(last, host->address);
+
+                if (host->missed > 0 && (!old || old->missed == 0))
+                        return false;
+        }
+        return true;
+}
+
+static int record_entry(Work *w, Copies *copies, bool removed, HistoryEntry *e, char **reterr) {
+        int r;
+
+        r = read_copies(w, copies, reterr);
+        if (r < 0)
+                return r;
+
+        /* Some hosts were unlocked before a crash, and a later job has had them since. */
+        if (w->roster.entry && copies->next.n > entry_number(w->roster.entry) && !streq(copies->next.last.job, w->job))
+                return 0;
+
+        r = complete_entry(w, copies, removed, e, reterr);
+        if (r < 0)
+                return r;
+
+        if (!adds_nothing(e, &copies->next.last)) {
+                r = history_append(&copies->next, e, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return write_copies(w, copies, reterr);
+}
+
+/* A host of an earlier release has the decision in its copy of the plan. */
+int history_tell_decision(Work *w, Host *h, char **reterr) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_(history_done) History own = {};
+        _cleanup_(copy_done) Copy copy = {};
+        _cleanup_json_ json_t *json = NULL;
+        int r;
+
+        r = history_load(HISTORY_PATH, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = host_read_history(h->client, &own, &copy.status, &copy.history, reterr);
+        if (r < 0 && r != -ENOPKG)
+                return r;
+        if (r >= 0 && history_has_decision(w->job))
+                return host_write_history(h->client, w->job, &copy.history, &own, /* quiet= */ false, reterr);
+
+        if (!host_plan_find(w->job, &plan))
+                return fail(reterr, -ENOENT, "this host has no copy of the plan of job %s", w->job);
+        plan.plan.decided = true;
+        json = portable_plan_write(&plan);
+        if (!json)
+                return -ENOMEM;
+        return host_lock(h->client, w->job,
+                         &(LockRequest){ .coordinator = host_client_coordinator(h->client), .plan = json },
+                         CALL_TIMEOUT, reterr);
+}
+
+int history_decide(Work *w, char **reterr) {
+        _cleanup_(history_entry_done) HistoryEntry e = { .outcome = "decided", .open = true };
+        _cleanup_(copies_done) Copies copies = {};
+
+        return record_entry(w, &copies, /* removed= */ false, &e, reterr);
+}
+
+static bool is_at_end(const Work *w, const Host *h) {
+        return h->this_host || h->hold == HOLD_UNDONE;
+}
+
+static bool has_open_entry(const Work *w) {
+        _cleanup_(history_done) History h = {};
+
+        return history_load(HISTORY_PATH, &h, NULL) >= 0 && streq(h.last.job, w->job);
+}
+
+static int close_undone(Work *w, char **reterr) {
+        _cleanup_(history_entry_done) HistoryEntry e = { .outcome = "rolled-back", .back = true };
+        _cleanup_(copies_done) Copies copies = { .wanted = is_at_end };
+        _cleanup_free_ char *failure = verify_failure(w);
+        bool removed, missed = false, undone = false;
+        int r;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                missed |= misses_end(h, /* back= */ true) && h->role != ROLE_LEFT;
+                undone |= h->hold == HOLD_UNDONE || w->taken_over_from;
+                e.open |= h->hold == HOLD_LOCKED && !host_is_lost(h);
+        }
+        if (!undone)
+                return 0;
+        removed = has_removed_member(w);
+        if (!missed && !removed && !work_is_reverted(w) && !has_open_entry(w))
+                return 0;
+
+        if (removed || failure)
+                e.outcome = "failed";
+        else if (work_is_reverted(w))
+                e.outcome = "succeeded";
+
+        /* A job that never got all its locks may find another job's. */
+        r = record_entry(w, &copies, removed, &e, reterr);
+        return r == -EBUSY ? 0 : r;
+}
+
+static bool has_failed(Work *w) {
+        _cleanup_free_ char *missing = w->plan->missing ? w->plan->missing(w) : NULL;
+        _cleanup_free_ char *lost = lost_host_missing(w), *found = verify_failure(w);
+
+        return missing || lost || found;
+}
+
+int history_close(Work *w, bool back, char **reterr) {
+        _cleanup_(history_entry_done) HistoryEntry e = {};
+        _cleanup_(copies_done) Copies copies = {};
+
+        if (!has_nodes(w))
+                return 0;
+        if (back)
+                return close_undone(w, reterr);
+
+        e.outcome = has_failed(w) ? "failed" : "succeeded";
+        return record_entry(w, &copies, /* removed= */ false, &e, reterr);
+}

@@ -1,0 +1,379 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "keeper.h"
+
+#include <netdb.h>
+#include <sys/socket.h>
+#include <systemd/sd-bus.h>
+#include <systemd/sd-daemon.h>
+
+#include "basic/config-lists.h"
+#include "basic/error.h"
+#include "catch-up.h"
+#include "disk/outbox.h"
+#include "engine/gather.h"
+#include "remote/history-calls.h"
+
+typedef struct Round {
+        char **watched; /* the hosts whose return must not wait for the timer */
+        bool again;     /* something is under way */
+        bool pending;   /* something is left for the timer */
+} Round;
+
+static void round_done(Round *round) {
+        strv_free(round->watched);
+        *round = (Round){};
+}
+
+static int watch(Round *round, const Peer *p) {
+        if (strv_contains(round->watched, p->address))
+                return 0;
+        return strv_append(&round->watched, p->address);
+}
+
+/* ---- catching up ---- */
+
+static void notify_of_stop(const EntryHost *host) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_free_ char *text = NULL;
+
+        text = format("%s returned with the old cluster's data. Its etcd was stopped and disabled, and its data kept. "
+                      "Restart Deephaven's processes there; to make it a member again: dhetcd add --move-data-aside %s",
+                      host->address, host->address);
+        if (!text)
+                return;
+
+        log_event(EVENT_MEMBER_STOPPED, LOG_WARNING, &(EventContext){ .job = host->left_by, .host = host->address },
+                  "%s", text);
+        if (outbox_put(&(Notification){ .event = "member-stopped", .text = text }, NULL) >= 0 &&
+            sd_bus_open_system(&bus) >= 0)
+                (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL, NULL,
+                                          "ss", OUTBOX_UNIT, "replace");
+}
+
+static void report_return(const History *history, Peer *p) {
+        const EntryHost *host = peer_in_entry(p, &history->last);
+        _cleanup_(history_entry_done) HistoryEntry missed = {};
+        _cleanup_(host_facts_done) HostFacts facts = {};
+
+        if (!host || host->missed == 0 || p->exempt || history_get(history, host->missed, &missed) < 0)
+                return;
+
+        log_event(EVENT_HOST_RESTORED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
+                  "%s is back, and was updated to the outcome of job %s: %s", host->address, missed.job,
+                  SHORT(missed.outcome));
+
+        /* The host itself notifies, and the job's host, but not every member. */
+        if (!host->left_out || host->abandoned ||
+            !(p->own || p->old || (missed.host && address_is_local(missed.host) > 0)))
+                return;
+        if (host_describe(p->client, CALL_TIMEOUT, &facts, NULL) >= 0 && facts.has_config &&
+            streq(facts.unit.unit_file_state, "disabled"))
+                notify_of_stop(host);
+}
+
+/* A job of this host that is stuck learns from the history that it has ended. */
+static void recover_job(const char *job) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+
+        if (job && sd_bus_open_system(&bus) >= 0)
+                (void) sd_bus_call_method(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "RecoverJob", NULL, NULL,
+                                          "ss", job, "");
+}
+
+static void warn_of_peer(const Peer *p, const char *why) {
+        log_event(EVENT_HOST_LEFT_OUT, LOG_WARNING, &(EventContext){ .host = p->address },
+                  "%s is back, but cannot be updated to the cluster's history: %s", p->address, why);
+}
+
+/* Returns whether the peer is in line now. */
+static bool catch_up(Exchange *x, Peer *p, Round *round) {
+        NoteHistoryRequest note = { .expect = history_last_id(peer_goal(p)) };
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = peer_catch_up(x, p, &why);
+        if (r == -ECANCELED || r == -ESHUTDOWN || r == -EBUSY || r == -ESTALE) {
+                round->again = true;
+                return false;
+        }
+        if (r < 0) {
+                note.failure = error_text(why, r);
+                round->again = true;
+                if (!streq(note.failure, p->status.state.failure))
+                        warn_of_peer(p, note.failure);
+        }
+        if (!p->own)
+                return r >= 0;
+
+        note.caught_up = r >= 0;
+        if (host_note_history(p->client, &note, NULL) < 0 || !note.caught_up) {
+                round->again = true;
+                return false;
+        }
+        report_return(peer_goal(p), p);
+        recover_job(p->status.state.stale_lock);
+        p->status.state.behind = 0;
+        return true;
+}
+
+/* ---- the other hosts ---- */
+
+static bool is_off(const Peer *p) {
+        return p->error == -EHOSTUNREACH || p->error == -ETIMEDOUT || p->error == -ECONNRESET;
+}
+
+/* Returns whether a host that has missed an entry needs nothing more from this one. */
+static bool look_after(Exchange *x, const EntryHost *host, Round *round) {
+        const char *last = x->peers->status.last;
+        Peer *p = exchange_find(x, host->address);
+
+        FOREACH_PEER(other, x)
+        if (streq(other->status.last, last) && !host_is_awaited(&other->status.state, host))
+                return true;
+
+        if (!p || p->held || is_off(p))
+                return false;
+        if (!peer_answers(p)) {
+                warn_of_peer(p, p->status.damage ?: error_text(p->why, p->error));
+                round->again |= host->left_out && p->error != -EACCES;
+                return false;
+        }
+        if (p->exempt || (p->history.n > 0 && !streq(p->history.last.cluster_id, peer_goal(x->peers)->last.cluster_id)))
+                return true;
+        if (p->old)
+                return p->source != p && catch_up(x, p, round);
+        if (streq(p->status.last, last) && p->status.state.behind == 0)
+                return true;
+
+        round->again |= !p->status.state.failure && strv_length(p->status.state.rivals) == 0;
+        return false;
+}
+
+static int look_after_awaited(Exchange *x, Round *round, char ***ret_heard) {
+        const History *history = peer_goal(x->peers);
+
+        FOREACH_ITEM (host, &history->last, hosts) {
+                Peer *p = exchange_find(x, host->address);
+
+                if (host->missed == 0)
+                        continue;
+                if (!look_after(x, host, round)) {
+                        round->pending = true;
+                        if (p && is_off(p) && (host->left_out || host->member) && watch(round, p) < 0)
+                                return -ENOMEM;
+                        continue;
+                }
+
+                if (p && !p->own && peer_answers(p) && host_is_awaited(&x->peers->status.state, host))
+                        report_return(history, p);
+                if (strv_append(ret_heard, HEARD_KEY(host)) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+/* A firewall may keep ssh from a member that is up. */
+static bool is_absent_member(Exchange *x, const Peer *p) {
+        _cleanup_free_ char *url = address_url(p->address, DH_ETCD_PEER_PORT);
+
+        if (!is_off(p) || !peer_knows_member(x->peers, p->address))
+                return false;
+        return !url || !exchange_open_etcd(x) || !inspect_peer_answers(INSPECTOR(x->work), url);
+}
+
+/* An absent member may have gone on as a cluster of its own. If this side serves meanwhile, it may be in use. */
+static int note_absent_members(Exchange *x, Round *round, char ***ret_served_without) {
+        _cleanup_strv_ char **absent = NULL;
+        Peer *own = x->peers;
+        int r;
+
+        if (!peer_knows_member(own, own->address) || own->expelled)
+                return 0;
+
+        FOREACH_PEER(p, x)
+        if (is_absent_member(x, p) && (strv_append(&absent, p->address) < 0 || watch(round, p) < 0))
+                return -ENOMEM;
+        if (!absent)
+                return 0;
+
+        host_facts_done(&own->facts);
+        r = host_describe(own->client, CALL_TIMEOUT, &own->facts, NULL);
+        if (r < 0)
+                return r;
+
+        if (!peer_has_quorum(x, own))
+                return 0;
+
+        STRV_FOREACH (address, own->status.state.served_without)
+                if (!strv_contains(absent, *address) && strv_append(&absent, *address) < 0)
+                        return -ENOMEM;
+        *ret_served_without = TAKE_PTR(absent);
+        return 0;
+}
+
+/* A host without an ssh key would never hear of the awaited ones by itself. */
+static void share_heard(Exchange *x, char *const *heard) {
+        FOREACH_PEER(p, x)
+        if (heard && !p->own && peer_answers(p) && streq(p->status.last, x->peers->status.last) &&
+            !streq(p->address, peer_goal(p)->last.host))
+                (void) (host_note_history(p->client, &(NoteHistoryRequest){ .expect = p->status.last, .heard = heard },
+                                          NULL) < 0);
+}
+
+static int run_round(Exchange *x, Round *round, char **reterr) {
+        _cleanup_strv_ char **heard = NULL, **served_without = NULL;
+        Peer *own = x->peers;
+        int r;
+
+        if (own->status.damage) {
+                log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){},
+                          "%s. To fetch the history from the other hosts, run: " HISTORY_REPAIR, own->status.damage);
+                return 0;
+        }
+
+        r = exchange_ask(x, NULL, /* all= */ true);
+        if (r < 0)
+                return r;
+
+        r = exchange_judge(x);
+        if (r < 0)
+                return r;
+
+        r = exchange_deliver(x, /* quiet= */ true);
+        if (r < 0)
+                return r;
+
+        if (!streq(own->status.last, history_last_id(peer_goal(own)))) {
+                round->again = true;
+                return 0;
+        }
+        if (own->status.state.behind > 0)
+                (void) catch_up(x, own, round);
+
+        r = look_after_awaited(x, round, &heard);
+        if (r < 0)
+                return r;
+
+        r = note_absent_members(x, round, &served_without);
+        if (r < 0)
+                return r;
+
+        share_heard(x, heard);
+
+        /* A decision that is not passed on yet may concern this host. */
+        FOREACH_PEER(p, x)
+        round->again |=
+                p->history.last.open && !p->history.last.back && !history_has(peer_goal(own), p->history.last.id);
+        round->pending |= strv_length(own->status.state.rivals) > 0;
+
+        const NoteHistoryRequest note = {
+                .expect = own->status.last,
+                .heard = heard,
+                .served_without = served_without,
+                .in_line = !round->again && !round->pending && !round->watched,
+        };
+
+        round->again |= host_note_history(own->client, &note, NULL) < 0;
+        return 0;
+}
+
+/* ---- waiting ---- */
+
+static bool accepts_ssh(const Config *config, const char *address) {
+        const struct addrinfo hints = { .ai_flags = AI_NUMERICSERV, .ai_socktype = SOCK_STREAM };
+        const struct timeval patience = { .tv_sec = 1 };
+        _cleanup_close_ int fd = -EBADF;
+        struct addrinfo *found;
+        char port[16];
+        bool accepts;
+
+        (void) snprintf(port, sizeof(port), "%u", config->ssh_port);
+        if (getaddrinfo(host_names_find(config->ssh_host_names, address), port, &hints, &found) != 0)
+                return false;
+
+        fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        accepts = fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) >= 0 &&
+                  connect(fd, found->ai_addr, found->ai_addrlen) >= 0;
+        freeaddrinfo(found);
+        return accepts;
+}
+
+/* Returns 1 as soon as a watched host is back, or 0 after the pause. A host whose port was open all along has not come
+ * back: its login fails. */
+static int wait_for_return(Work *w, char *const *watched, uint64_t pause) {
+        uint64_t deadline = now_boot() + pause;
+        _cleanup_free_ char *names = strv_join(watched, ", ");
+        _cleanup_strv_ char **closed = NULL;
+
+        (void) sd_notifyf(0, "STATUS=Waiting for %s", watched && names ? names : "the next try");
+
+        STRV_FOREACH (address, watched) {
+                if (accepts_ssh(w->config, *address))
+                        deadline = now_boot() + (pause < WATCH_RETRY ? pause : WATCH_RETRY);
+                else if (strv_append(&closed, *address) < 0)
+                        return -ENOMEM;
+        }
+
+        while (now_boot() < deadline) {
+                int r;
+
+                r = work_sleep(w, WATCH_INTERVAL);
+                if (r < 0)
+                        return r;
+
+                STRV_FOREACH (address, closed)
+                        if (accepts_ssh(w->config, *address))
+                                return 1;
+        }
+        return 0;
+}
+
+int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
+        uint64_t deadline = now_boot() + WATCH_TIMEOUT, pause = WATCH_INTERVAL;
+        _cleanup_strv_ char **seen_off = NULL;
+
+        while (now_boot() < deadline) {
+                _cleanup_(exchange_freep) Exchange *x = NULL;
+                _cleanup_(round_done) Round round = {};
+                int r;
+
+                r = exchange_new(lookup, cancel_fd, &x, reterr);
+                if (r < 0)
+                        return r;
+
+                x->seen_off = seen_off;
+                r = run_round(x, &round, reterr);
+                if (r < 0)
+                        return r;
+
+                if (!round.again && !round.watched)
+                        return 0;
+
+                STRV_FOREACH (address, round.watched)
+                        if (!strv_contains(seen_off, *address) && strv_append(&seen_off, *address) < 0)
+                                return -ENOMEM;
+                FOREACH_PEER(p, x)
+                host_client_disconnect(p->client);
+                x->work->etcd = etcd_client_free(x->work->etcd);
+
+                r = wait_for_return(x->work, round.watched, pause);
+                if (r < 0)
+                        return r;
+
+                if (r > 0)
+                        pause = WATCH_INTERVAL;
+                else if (pause < WATCH_PAUSE_MAX)
+                        pause *= 2;
+        }
+        return 0;
+}
+
+#if DHETCD_FAILPOINTS
+void history_failpoints(FILE *out) {
+        static const char *const points[] = { "begin", "locked", "stopped", "changed", "done" };
+
+        for (size_t i = 0; i < ELEMENTSOF(points); i++)
+                fprintf(out, "returned:history.catch-up.%s\n", points[i]);
+}
+#endif

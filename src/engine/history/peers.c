@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The hosts of an exchange, and their answers. */
+
+#include "basic/error.h"
+#include "basic/threads.h"
+#include "disk/history/next-entry.h"
+#include "disk/lock-file.h"
+#include "disk/own-address.h"
+#include "exchange.h"
+#include "remote/history-calls.h"
+
+Exchange *exchange_free(Exchange *x) {
+        if (!x)
+                return NULL;
+
+        FOREACH_PEER(p, x) {
+                host_client_free(p->client);
+                free(p->why);
+                history_status_done(&p->status);
+                history_done(&p->history);
+                host_facts_done(&p->facts);
+        }
+        work_free(x->work);
+        free(x);
+        return NULL;
+}
+
+Peer *exchange_find(Exchange *x, const char *address) {
+        FOREACH_PEER(p, x)
+        if (streq(p->address, address))
+                return p;
+        return address_is_local(address) > 0 ? x->peers : NULL;
+}
+
+const EntryHost *peer_in_entry(const Peer *p, const HistoryEntry *e) {
+        return p->own ? entry_own_host(e) : entry_find_host(e, p->address);
+}
+
+/* The nodes of an unfinished addition may have a vote already, and one of them may have been rescued. */
+static int add_nodes_of_lock(const Peer *p, char ***list) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+
+        if (!p->own || !job_id_is_valid(p->facts.lock.job) || !host_plan_find(p->facts.lock.job, &plan))
+                return 0;
+
+        FOREACH_ITEM (host, &plan.plan, hosts)
+                if (host->number > 0 && !host->leaves && host->address && strv_append(list, host->address) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+static char **members_known_to(const Peer *p) {
+        _cleanup_(history_entry_done) HistoryEntry known = {};
+        _cleanup_strv_ char **members = NULL;
+
+        if (entry_begin(&known, &p->history, &p->status.state) < 0 ||
+            entry_take_initial_cluster(&known, p->facts.config.initial_cluster) < 0)
+                return NULL;
+
+        members = entry_members(&known);
+        if (add_nodes_of_lock(p, &members) < 0)
+                return NULL;
+        return TAKE_PTR(members);
+}
+
+bool peer_knows_member(const Peer *p, const char *address) {
+        _cleanup_strv_ char **members = members_known_to(p);
+
+        return strv_contains(members, address);
+}
+
+static int add_peer(Exchange *x, const char *address, bool own) {
+        SshOptions ssh = work_ssh_options(x->work);
+        Peer *p;
+
+        if (!own && (x->n_peers == ELEMENTSOF(x->peers) || address_check(address) < 0 || exchange_find(x, address)))
+                return 0;
+
+        p = x->peers + x->n_peers++;
+        *p = (Peer){ .own = own, .source = p };
+        (void) snprintf(p->address, sizeof(p->address), "%.*s", (int) ADDRESS_MAX - 1, address);
+        return host_client_new(p->address, own, &ssh, x->work->cancel_fd, &p->client);
+}
+
+static int add_peers(Exchange *x, char *const *addresses) {
+        STRV_FOREACH (address, addresses) {
+                int r = add_peer(x, *address, /* own= */ false);
+
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int exchange_new(PlanLookup lookup, int cancel_fd, Exchange **ret, char **reterr) {
+        _cleanup_(exchange_freep) Exchange *x = calloc(1, sizeof(Exchange));
+        const char *dir = getenv("RUNTIME_DIRECTORY");
+        _cleanup_(history_done) History stored = {};
+        const EntryHost *self;
+        char address[256];
+        int r;
+
+        if (!x)
+                return -ENOMEM;
+        if (!dir)
+                return fail(reterr, -EINVAL, "RUNTIME_DIRECTORY is not set");
+        r = work_new_probe(&(JobOrder){ .uid = -1 }, lookup, dir, cancel_fd, &x->work, reterr);
+        if (r < 0)
+                return r;
+
+        (void) (history_load(HISTORY_PATH, &stored, NULL) < 0); /* dhetcdd's answer names a damage */
+        self = entry_own_host(&stored.last);
+        r = add_peer(x, self ? self->address : host_own_address(address), /* own= */ true);
+        if (r < 0)
+                return r;
+
+        r = host_read_history(x->peers->client, &stored, &x->peers->status, &x->peers->history, reterr);
+        if (r < 0)
+                return r;
+
+        r = host_describe(x->peers->client, CALL_TIMEOUT, &x->peers->facts, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(x);
+        return 0;
+}
+
+typedef struct Question {
+        Peer *peer;
+        const History *known;
+} Question;
+
+static void ask_peer(void *item) {
+        const Question *q = item;
+        Peer *p = q->peer;
+
+        p->error = host_read_history(p->client, q->known, &p->status, &p->history, &p->why);
+        if (p->error != -ENOPKG)
+                return;
+
+        p->error = host_describe(p->client, CALL_TIMEOUT, &p->facts, &p->why);
+        p->old = p->error == 0;
+}
+
+static int add_named_by(Exchange *x, const Peer *p) {
+        _cleanup_strv_ char **named = members_known_to(p);
+        const char *cluster_id = x->peers->facts.cluster_id;
+        int r;
+
+        if (!peer_answers(p) || (cluster_id && p->history.n > 0 && !streq(cluster_id, p->history.last.cluster_id)))
+                return 0;
+
+        FOREACH_ITEM (host, &p->history.last, hosts)
+                if (host_is_awaited(&p->status.state, host) && strv_append(&named, host->address) < 0)
+                        return -ENOMEM;
+        if (p->own && p->facts.lock.coordinator && strv_append(&named, p->facts.lock.coordinator) < 0)
+                return -ENOMEM;
+
+        r = add_peers(x, named);
+        if (r < 0)
+                return r;
+
+        return add_peers(x, p->status.state.rivals);
+}
+
+int exchange_ask(Exchange *x, char *const *addresses, bool all) {
+        size_t asked = x->n_peers;
+        int r;
+
+        r = add_peers(x, addresses);
+        if (r < 0)
+                return r;
+
+        for (;;) {
+                Question questions[ELEMENTSOF(x->peers)];
+                size_t n = 0;
+
+                for (size_t i = 0; all && i < asked; i++) {
+                        r = add_named_by(x, x->peers + i);
+                        if (r < 0)
+                                return r;
+                }
+                while (asked < x->n_peers)
+                        questions[n++] = (Question){ x->peers + asked++, &x->peers->history };
+                if (n == 0)
+                        return work_sleep(x->work, 0);
+
+                run_in_parallel(ask_peer, questions, n, sizeof(Question));
+        }
+}

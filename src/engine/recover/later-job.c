@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "later-job.h"
+
+#include <stdio.h>
+
+#include "basic/error.h"
+#include "disk/history/history.h"
+
+typedef struct Later {
+        History history;
+        HistoryEntry own; /* the job's; empty if the history lacks it */
+        HistoryEntry any,
+                changing; /* the last entries after it that were not rolled back; the second changed members */
+} Later;
+
+static void later_done(Later *l) {
+        history_done(&l->history);
+        history_entry_done(&l->own);
+        history_entry_done(&l->any);
+        history_entry_done(&l->changing);
+}
+
+static int find_later(const char *job, Later *l) {
+        _cleanup_strv_ char **reverted = NULL;
+        int r;
+
+        r = history_load(HISTORY_PATH, &l->history, NULL);
+        if (r < 0)
+                return r;
+
+        r = history_find_job(&l->history, job, 0, &l->own);
+        if (r <= 0)
+                return r;
+
+        for (unsigned n = l->history.n; n > l->own.number && !l->changing.id; n--) {
+                _cleanup_(history_entry_done) HistoryEntry e = {};
+
+                r = history_get(&l->history, n, &e);
+                if (r < 0)
+                        return r;
+
+                if (streq(e.kind, ENTRY_ROLLBACK) && strv_append(&reverted, e.job) < 0)
+                        return -ENOMEM;
+                if (strv_contains(reverted, e.job) || (e.back && !entry_changes_members(&e)))
+                        continue;
+
+                if (!l->any.id) {
+                        r = history_get(&l->history, n, &l->any);
+                        if (r < 0)
+                                return r;
+                }
+                if (entry_changes_members(&e)) {
+                        l->changing = e;
+                        e.pool = NULL;
+                }
+        }
+        return 0;
+}
+
+static bool is_member_now(const Work *w, const char *node, const HistoryEntry *last, const EtcdMembers *members) {
+        if (members)
+                return etcd_members_find_peer(members, work_find_host(w, node)->peer_url);
+        return entry_has_member(last, node);
+}
+
+static int advise_removal(const Work *w, const char *why, const HistoryEntry *last, const EtcdMembers *members,
+                          char **reterr) {
+        _cleanup_free_ char *commands = NULL;
+        _cleanup_strv_ char **nodes = NULL, **all = entry_members(last);
+
+        STRV_FOREACH (node, w->request->nodes)
+                if (is_member_now(w, *node, last, members) && strv_append(&nodes, *node) < 0)
+                        return -ENOMEM;
+        if (!why)
+                return -ENOMEM;
+        if (!nodes)
+                return fail(reterr, -EUCLEAN, "%s. None of the job's nodes is a member any more; see: dhetcd history",
+                            why);
+        if (strv_length(nodes) == (members ? members->n : strv_length(all)))
+                return fail(reterr, -EUCLEAN, "%s. The job's nodes are the only members now; see: dhetcd history", why);
+
+        commands = strv_join(nodes, " && dhetcd remove ");
+        if (!commands)
+                return -ENOMEM;
+        return fail(reterr, -EUCLEAN, "%s. To take the job's nodes out of the cluster as it is now: dhetcd remove %s",
+                    why, commands);
+}
+
+static bool has_same_members(const HistoryEntry *a, const HistoryEntry *b) {
+        _cleanup_strv_ char **of_a = entry_members(a), **of_b = entry_members(b);
+
+        STRV_FOREACH (address, of_a)
+                if (!strv_contains(of_b, *address))
+                        return false;
+        return strv_length(of_a) == strv_length(of_b);
+}
+
+static bool can_be_rolled_back(const Work *w, const HistoryEntry *e, const HistoryEntry *last) {
+        const JobKind *kind;
+
+        return w->lookup(e->kind, &kind) && job_adds_members(kind) && !kind->removes && !e->ends &&
+               entry_has_member(last, e->host);
+}
+
+int later_job_refuse(const Work *w, char **reterr) {
+        _cleanup_(later_done) Later l = {};
+        const HistoryEntry *last = &l.history.last;
+        _cleanup_free_ char *why = NULL;
+
+        if (find_later(w->job, &l) < 0 || !l.own.id) /* the hosts are checked in any case */
+                return 0;
+
+        if (last->origin && last->origin->number > l.own.number) {
+                why = format("job %s (%s) has made a new cluster since, which this job's files do not fit",
+                             last->origin->job, SHORT(last->origin->kind));
+                return advise_removal(w, why, last, NULL, reterr);
+        }
+        if (last->unfinished) {
+                why = format("job %s has left %s unfinished, which the rollback would undo", last->unfinished->job,
+                             SHORT(last->unfinished->what));
+                return advise_removal(w, why, last, NULL, reterr);
+        }
+        if (!l.changing.id || has_same_members(&l.own, last) || streq(l.changing.kind, ENTRY_ADOPTION))
+                return 0;
+
+        if (can_be_rolled_back(w, &l.changing, last))
+                return fail(reterr, -EUCLEAN,
+                            "job %s has added members since. Later jobs have to be rolled back first; run on %s: "
+                            "dhetcd rollback %s",
+                            l.changing.job, l.changing.host, l.changing.job);
+        why = format("job %s (%s) has changed the members since, and cannot be rolled back", l.changing.job,
+                     SHORT(l.changing.kind));
+        return advise_removal(w, why, last, NULL, reterr);
+}
+
+const char *later_job_remark(const Work *w, char ret[static LATER_JOB_SIZE]) {
+        _cleanup_(later_done) Later l = {};
+
+        if (find_later(w->job, &l) < 0 || !l.any.id)
+                return "";
+
+        (void) snprintf(ret, LATER_JOB_SIZE, " (job %s, %s, ran since)", l.any.job, SHORT(l.any.kind));
+        return ret;
+}
+
+int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, char **reterr) {
+        _cleanup_free_ char *text = format("%s%s", why, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }));
+
+        return advise_removal(w, text, &(HistoryEntry){}, members, reterr);
+}

@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "overtaken.h"
+
+#include <systemd/sd-id128.h>
+
+#include "basic/error.h"
+#include "decide.h"
+#include "engine/history/exchange.h"
+#include "engine/hosts.h"
+#include "engine/notes.h"
+#include "engine/steps/steps.h"
+
+static const char *present_boot(char ret[static SD_ID128_STRING_MAX]) {
+        sd_id128_t id;
+
+        return sd_id128_get_boot(&id) < 0 ? "unknown" : sd_id128_to_string(id, ret);
+}
+
+static bool is_current_in_this_boot(const Work *w) {
+        char boot[SD_ID128_STRING_MAX];
+
+        return streq(NOTES(w, engine_notes).current_boot, present_boot(boot));
+}
+
+int overtaken_note_boot(Work *w, char **reterr) {
+        char boot[SD_ID128_STRING_MAX];
+
+        if (is_current_in_this_boot(w))
+                return 0;
+        return NOTE(w, engine_notes, current_boot, present_boot(boot), reterr);
+}
+
+/* ---- the end ---- */
+
+int overtaken_end_succeeded(Work *w, const char *text, char **reterr) {
+        _cleanup_free_ char *missing = w->plan->missing_after_takeover ? w->plan->missing_after_takeover(w) : NULL;
+
+        return txn_end(w->transaction, missing ? TXN_FAILED : TXN_SUCCEEDED, missing ?: text, reterr);
+}
+
+int overtaken_end_followed(Work *w, const char *by, bool succeeded, char **reterr) {
+        const TakeoverNote note = { .by = by, .outcome = succeeded ? "succeeded" : "rolled-back" };
+        _cleanup_free_ char *text = format("%s took the job over and ended it: %s", by, note.outcome);
+        int r;
+
+        if (!text)
+                return -ENOMEM;
+
+        work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
+                   "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", by, w->job,
+                   note.outcome);
+        r = NOTE(w, job_notes, takeover, &note, reterr);
+        if (r < 0)
+                return r;
+
+        if (succeeded)
+                return overtaken_end_succeeded(w, text, reterr);
+        return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+}
+
+static int end_displaced(Work *w, const HistoryEntry *by, char **reterr) {
+        _cleanup_free_ char *text = format("job %s (%s) of %s has ended it; there is nothing left to recover", by->job,
+                                           SHORT(by->kind), by->host ?: "another host");
+        int r;
+
+        r = NOTE(w, job_notes, ended_by, by->job, reterr);
+        if (r < 0)
+                return r;
+
+        return txn_end(w->transaction, TXN_FAILED, text, reterr);
+}
+
+static int end_taken_over(Work *w, const History *history, const HistoryEntry *own, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                host_set_promoted(h, !own->back);
+
+        if (own->back && own->number == history->n && w->plan->undo_late) {
+                int r = w->plan->undo_late(w, reterr);
+
+                if (r < 0)
+                        return r;
+        }
+        return overtaken_end_followed(w, own->host, !own->back, reterr);
+}
+
+static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own, char **reterr) {
+        _cleanup_free_ char *text =
+                format("it is not continued, because job %s (%s) has changed the cluster since; see: dhetcd history",
+                       last->job, SHORT(last->kind));
+
+        if (streq(own->outcome, "failed"))
+                return txn_end(w->transaction, TXN_FAILED, text, reterr);
+        if (own->back || txn_is_back(w->transaction))
+                return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+        if (own->id && !own->open)
+                return overtaken_end_succeeded(w, NULL, reterr);
+        return txn_end(w->transaction, TXN_FAILED, text, reterr);
+}
+
+/* Returns 0 if the history has not gone on without the job. */
+static int end_by_history(Work *w, const Recovery *how, char **reterr) {
+        _cleanup_(history_status_done) HistoryStatus status = {};
+        _cleanup_(history_entry_done) HistoryEntry own = {};
+        _cleanup_(history_done) History history = {};
+        const char *base = w->roster.entry;
+        Fate fate;
+        int r;
+
+        r = history_read_own(&history, &status);
+        if (r < 0)
+                return r;
+
+        r = history_find_job(&history, w->job, base && history_has(&history, base) ? entry_number(base) : 0, &own);
+        if (r < 0)
+                return r;
+
+        fate = choose_fate(w->job, work_this_host(w)->address, base, &own, &history.last);
+        if (fate == FATE_CURRENT || (fate == FATE_PASSED && how->checks_revert))
+                return 0;
+        if (status.state.behind > 0 && streq(status.state.stale_lock, w->job))
+                return fail(reterr, -EAGAIN,
+                            "the job has ended on the other hosts, and this host has not caught up yet (%s); see: "
+                            "journalctl -u " HISTORY_UNIT,
+                            status.state.failure ?: "it is still trying");
+
+        if (fate == FATE_DISPLACED)
+                return end_displaced(w, &own, reterr);
+        if (fate == FATE_TAKEN_OVER)
+                return end_taken_over(w, &history, &own, reterr);
+        return end_passed(w, &history.last, &own, reterr);
+}
+
+/* ---- a job that could make a second cluster ---- */
+
+static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, char **reterr) {
+        FOREACH_PEER(p, x)
+        if (!how->by_operator && peers_are_rivals(x->peers, p))
+                return fail(reterr, -EAGAIN,
+                            "%s has gone on as another cluster in the meantime. To choose one, see: dhetcd doctor",
+                            p->address);
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                const Peer *p = exchange_find(x, h->address);
+
+                if (p && !peer_answers(p))
+                        return fail(reterr, -EAGAIN,
+                                    "%s does not answer, and may have ended this job while this host was off, so going "
+                                    "on could make a second cluster. Bring it back. If it is permanently lost: dhetcd "
+                                    "recover --without=%s %s",
+                                    h->address, h->address, w->job);
+        }
+        return 0;
+}
+
+int overtaken_check(Work *w, const Recovery *how, bool ask, char **reterr) {
+        _cleanup_(exchange_freep) Exchange *x = NULL;
+        _cleanup_strv_ char **addresses = NULL;
+        bool booted = NOTES(w, engine_notes).current_boot && !is_current_in_this_boot(w);
+        int r;
+
+        /* Before its locks and after its unlocking, a job changes nothing that the history is about. */
+        if (!w->roster.entry && !others_were_asked(w) && !NOTES(w, job_notes).takeover)
+                return 0;
+        if (!how->checks_revert && !txn_is_reverted(w->transaction) && work_was_begun(w, &step_unlock, 0) &&
+            !txn_is_open(w->transaction, &step_unlock))
+                return 0;
+
+        if (ask || !is_current_in_this_boot(w)) {
+                FOREACH_HOST (h, w, HOSTS_ALL)
+                        if ((booted || !host_is_lost(h)) && strv_append(&addresses, h->address) < 0)
+                                return -ENOMEM;
+                r = exchange_for_job(w, addresses, /* all= */ false, &x, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = end_by_history(w, how, reterr);
+        if (r != 0)
+                return r;
+
+        if (!w->request->kind->leaves_out)
+                return 0;
+        if (booted) {
+                r = check_no_other_cluster(w, x, how, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return overtaken_note_boot(w, reterr);
+}

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What the hosts' histories say. */
+
+#include <inttypes.h>
+
+#include "disk/history/history.h"
+#include "subjects.h"
+
+void check_history_damaged(Examiner *e, const ViewHost *h) {
+        const char *damage = h->facts.history.damage;
+
+        if (damage)
+                finding_command(finding_add(e, h->address, NULL, "%s", damage), h->this_host ? NULL : h->address,
+                                HISTORY_REPAIR " # fetches it from the other hosts");
+}
+
+static char *number_or_unknown(int64_t n) {
+        return n < 0 ? strdup("unknown") : format("%" PRId64, n);
+}
+
+/* Each side is a finding, with the command that gives it up. */
+void check_sides(Examiner *e) {
+        for (const ViewSide *side = e->view->sides; side < e->view->sides + e->view->n_sides; side++) {
+                _cleanup_free_ char *members = strv_join(side->members, ", ");
+                _cleanup_free_ char *revision = number_or_unknown(side->revision),
+                                    *keys = number_or_unknown(side->keys);
+                Finding *f;
+
+                f = finding_add(e, side->members[0], "side",
+                                "one side has the members %s%s; revision: %s; keys: %s; last entry: %s", members ?: "?",
+                                side->revision >= 0 && !side->serves ? ", without a quorum" : "", revision ?: "?",
+                                keys ?: "?", side->last_entry ?: "none");
+                finding_command(f, NULL, "dhetcd abandon %s # if this is the side to give up; its data is kept",
+                                side->members[0]);
+        }
+}
+
+/* The other side may be off, or refuse this host's login. */
+void check_rivals_unseen(Examiner *e, const ViewHost *h) {
+        if (!h->this_host || e->view->n_sides > 0)
+                return;
+
+        STRV_FOREACH (rival, h->facts.history.state.rivals)
+                if (!view_facts(e->view, *rival))
+                        finding_command(
+                                finding_add(
+                                        e, *rival, "side",
+                                        "it had gone on as another cluster, and cannot be examined from this host now"),
+                                NULL, "dhetcd abandon %s # if that is the side to give up; its data is kept",
+                                shell_word(*rival, "ADDRESS"));
+}
+
+void check_host_behind(Examiner *e, const ViewHost *h) {
+        const HistoryState *state = &h->facts.history.state;
+        Finding *f;
+
+        if (state->behind == 0 && !h->misses_entries)
+                return;
+
+        if (state->failure)
+                f = finding_add(e, h->address, NULL, "it cannot catch up: %s", state->failure);
+        else
+                f = finding_add(e, h->address, NULL, "it was away during a job, and has not caught up yet");
+        finding_command(f, h->misses_entries ? NULL : h->address, "dhetcd recover --all");
+}
+
+void check_former_member(Examiner *e, const ViewHost *h) {
+        if (h->this_host && h->facts.left_by && !view_member_at(e->view, h->address))
+                finding_command(
+                        finding_add(e, h->address, NULL, "it has left the cluster with job %s", h->facts.left_by), NULL,
+                        "dhetcd history");
+}
+
+void check_unfinished(Examiner *e, const ViewHost *h) {
+        const Unfinished *u = h->facts.unfinished;
+
+        if (h->this_host && u && !h->facts.left_by)
+                finding_command(finding_add(e, NULL, NULL, "job %s of %s has left %s unfinished", u->job,
+                                            u->host ?: "another host", u->what),
+                                NULL, "%s", u->resume);
+}

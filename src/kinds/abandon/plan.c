@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Ends a split. The job only adds an entry to the history of the side that stays. Each host of the other side stops its
+ * own etcd when it learns of that entry, also one that is off now. */
+
+#include "basic/error.h"
+#include "disk/history/next-entry.h"
+#include "engine/history/exchange.h"
+#include "engine/history/job-entry.h"
+#include "engine/left-to-do.h"
+#include "engine/notes.h"
+#include "remote/history-calls.h"
+
+typedef struct AbandonNotes {
+        const char *keeper; /* a host of the side that stays */
+        char *const *going;
+        char *const *listed; /* those of them that etcd still counts as members of the side that stays */
+} AbandonNotes;
+DECLARE_RECORD_PART(AbandonNotes, abandon_notes);
+
+/* clang-format off */
+DEFINE_RECORD(AbandonNotes, abandon_notes,
+        FIELD(keeper),
+        FIELD(going),
+        FIELD(listed));
+/* clang-format on */
+
+static int ask_all(Work *w, const char *address, Exchange **ret, char **reterr) {
+        int r;
+
+        r = exchange_new(w->lookup, w->cancel_fd, ret, reterr);
+        if (r < 0)
+                return r;
+
+        r = exchange_ask(*ret, (char *const[]){ (char *) address, NULL }, /* all= */ true);
+        if (r < 0)
+                return r;
+
+        return exchange_judge(*ret);
+}
+
+/* ---- the sides ---- */
+
+static Peer *find_keeper(Exchange *x, const Peer *named) {
+        if (!peer_answers(named))
+                return strv_contains(x->peers->status.state.rivals, named->address) ? x->peers : NULL;
+
+        FOREACH_PEER(p, x)
+        if (peers_are_rivals(p, named))
+                return p;
+        return NULL;
+}
+
+static int refuse_without_split(const Peer *named, char **reterr) {
+        char *const *rivals = named->status.state.rivals;
+
+        if (!peer_answers(named))
+                return fail(reterr, -EHOSTUNREACH,
+                            "%s is not known to be on the other side of a split (%s); see: dhetcd doctor",
+                            named->address, named->status.damage ?: error_text(named->why, named->error));
+        if (strv_length(rivals) > 0)
+                return fail(reterr, -EHOSTUNREACH,
+                            "the side that would stay does not answer. Once it is up, run on %s: dhetcd abandon %s",
+                            SHORT(rivals[0]), named->address);
+        return fail(reterr, -EINVAL, "%s is not a member of either side of a split cluster; see: dhetcd doctor",
+                    named->address);
+}
+
+/* A silent host that both sides name belongs to the one that was made with it. */
+static bool is_going(const Peer *p, const Peer *named, const Peer *keeper) {
+        const EntryMark *origin = named->history.last.origin;
+
+        if (peer_answers(p))
+                return peers_are_rivals(p, keeper) && !peers_are_rivals(p, named);
+        if (!peer_answers(named))
+                return strv_contains(keeper->status.state.rivals, p->address);
+        if (!peer_knows_member(named, p->address))
+                return false;
+        return !peer_knows_member(keeper, p->address) ||
+               (origin && origin->number > history_common(&named->history, &keeper->history));
+}
+
+static int check_keeper(Peer *keeper, char **reterr) {
+        int r;
+
+        if (keeper->old)
+                return fail(reterr, -ENOPKG,
+                            "%s has dhetcd %s, which keeps no history. Install %s on the side that stays",
+                            keeper->address, SHORT(keeper->facts.version ?: "?"), DHETCD_VERSION);
+
+        host_facts_done(&keeper->facts);
+        r = host_describe(keeper->client, CALL_TIMEOUT, &keeper->facts, reterr);
+        if (r < 0)
+                return r;
+
+        if (keeper->facts.lock.job)
+                return fail(reterr, -EBUSY,
+                            "job %s has locked the side that stays. To end it first, run on %s: dhetcd recover %s",
+                            SHORT(keeper->facts.lock.job), SHORT(keeper->facts.lock.coordinator ?: "?"),
+                            SHORT(keeper->facts.lock.job));
+        return 0;
+}
+
+static int find_sides_apply(void *world, char **reterr) {
+        _cleanup_strv_ char **going = NULL, **listed = NULL;
+        _cleanup_(exchange_freep) Exchange *x = NULL;
+        _cleanup_free_ char *names = NULL;
+        Work *w = world;
+        Peer *named, *keeper;
+        int r;
+
+        r = ask_all(w, w->request->nodes[0], &x, reterr);
+        if (r < 0)
+                return r;
+
+        named = exchange_find(x, w->request->nodes[0]);
+        keeper = find_keeper(x, named);
+        if (!keeper)
+                return refuse_without_split(named, reterr);
+        r = check_keeper(keeper, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_PEER(p, x) {
+                if (!is_going(p, named, keeper))
+                        continue;
+                if (strv_append(&going, p->address) < 0 ||
+                    (peer_knows_member(keeper, p->address) && strv_append(&listed, p->address) < 0))
+                        return -ENOMEM;
+        }
+        names = strv_join(going, ", ");
+        if (!names)
+                return -ENOMEM;
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                   "The cluster on %s stays. Lost: everything that was written only to %s", keeper->address, names);
+        if (!peer_has_quorum(x, keeper))
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                           "%s has no quorum now, so clients may find no cluster afterwards", keeper->address);
+
+        r = NOTE(w, abandon_notes, going, going, reterr);
+        if (r < 0)
+                return r;
+
+        r = NOTE(w, abandon_notes, listed, listed, reterr);
+        if (r < 0)
+                return r;
+
+        return NOTE(w, abandon_notes, keeper, keeper->address, reterr);
+}
+
+/* ---- the decision ---- */
+
+static int ask_keeper(Work *w, Exchange **ret, Peer **ret_keeper, char **reterr) {
+        const char *address = NOTES(w, abandon_notes).keeper;
+        Peer *keeper;
+        int r;
+
+        r = exchange_new(w->lookup, w->cancel_fd, ret, reterr);
+        if (r < 0)
+                return r;
+
+        r = exchange_ask(*ret, (char *const[]){ (char *) address, NULL }, /* all= */ false);
+        if (r < 0)
+                return r;
+
+        *ret_keeper = keeper = exchange_find(*ret, address);
+        if (!peer_answers(keeper))
+                return fail(reterr, -EHOSTUNREACH, "%s",
+                            keeper->status.damage ?: error_text(keeper->why, keeper->error));
+        return 0;
+}
+
+static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEntry *e, char **reterr) {
+        int r;
+
+        e->outcome = "succeeded";
+        e->cluster_id = keeper->facts.cluster_id;
+        r = entry_describe_job(w, x->peers->address, e, reterr);
+        if (r < 0)
+                return r;
+
+        r = entry_begin(e, &keeper->history, &keeper->status.state);
+        if (r < 0)
+                return r;
+
+        r = entry_take_initial_cluster(e, keeper->facts.config.initial_cluster);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (address, NOTES(w, abandon_notes).going) {
+                EntryHost *host = entry_add_host(e, *address);
+
+                if (!host)
+                        return -E2BIG;
+                entry_set_left(e, host, /* left_out= */ true);
+                host->abandoned = true;
+                host->missed = e->number;
+        }
+        return entry_end(e, &keeper->history);
+}
+
+static int decide_apply(void *world, char **reterr) {
+        _cleanup_(history_entry_done) HistoryEntry e = {};
+        _cleanup_(exchange_freep) Exchange *x = NULL;
+        _cleanup_(history_done) History next = {};
+        Peer *keeper;
+        int r;
+
+        r = ask_keeper(world, &x, &keeper, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_keeper(keeper, reterr);
+        if (r < 0)
+                return r;
+
+        r = make_entry(world, x, keeper, &e, reterr);
+        if (r < 0)
+                return r;
+
+        r = history_copy(&keeper->history, keeper->history.n, &next);
+        if (r < 0)
+                return r;
+
+        r = history_append(&next, &e, reterr);
+        if (r < 0)
+                return r;
+
+        return host_write_history(keeper->client, NULL, &keeper->history, &next, /* quiet= */ false, reterr);
+}
+
+static int decide_happened(void *world, char **reterr) {
+        _cleanup_(history_entry_done) HistoryEntry e = {};
+        _cleanup_(exchange_freep) Exchange *x = NULL;
+        Work *w = world;
+        Peer *keeper;
+        int r;
+
+        r = ask_keeper(w, &x, &keeper, reterr);
+        if (r < 0)
+                return r;
+
+        return history_find_job(&keeper->history, w->job, 0, &e);
+}
+
+/* ---- afterwards ---- */
+
+static int check_stopped(const Peer *p, char **reterr) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        int r;
+
+        r = host_describe(p->client, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0)
+                return r;
+
+        if (!streq(facts.unit.active_state, "inactive") || facts.lock.job || facts.history.state.behind > 0 ||
+            (!p->old && !facts.left_by))
+                return fail(reterr, -EAGAIN,
+                            "%s has not left its side yet; on that host, see: journalctl -u " HISTORY_UNIT, p->address);
+        return 0;
+}
+
+static int report_tasks(Work *w, char **reterr) {
+        const AbandonNotes notes = NOTES(w, abandon_notes);
+        _cleanup_(tasks_done) Tasks tasks = {};
+
+        tasks_add(&tasks, "restart",
+                  strdup("Deephaven's processes that have used the abandoned side must be restarted"), NULL);
+        STRV_FOREACH (address, notes.listed)
+                if (tasks.n < TASKS_MAX)
+                        tasks_add(&tasks, "remove-member",
+                                  format("etcd still lists %s as a member. Run on %s", *address, notes.keeper),
+                                  format("dhetcd remove %s", *address));
+        return tasks_report(w, &tasks, reterr);
+}
+
+static int stop_apply(void *world, char **reterr) {
+        _cleanup_strv_ char **stopped = NULL, **silent = NULL;
+        _cleanup_free_ char *now = NULL, *later = NULL;
+        _cleanup_(exchange_freep) Exchange *x = NULL;
+        Work *w = world;
+        const AbandonNotes notes = NOTES(w, abandon_notes);
+        int r;
+
+        r = exchange_for_job(w, (char *const[]){ (char *) notes.keeper, NULL }, /* all= */ true, &x, reterr);
+        if (r < 0)
+                return r;
+
+        r = exchange_ask(x, notes.going, /* all= */ false);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (address, notes.going) {
+                const Peer *p = exchange_find(x, *address);
+                bool answers = p && p->error == 0;
+
+                if (answers) {
+                        r = check_stopped(p, reterr);
+                        if (r < 0)
+                                return r;
+                }
+                if (strv_append(answers ? &stopped : &silent, *address) < 0)
+                        return -ENOMEM;
+        }
+
+        now = strv_join(stopped, ", ");
+        later = strv_join(silent, ", ");
+        if (!now || !later)
+                return -ENOMEM;
+        r = report_tasks(w, reterr);
+        if (r < 0)
+                return r;
+
+        return note_summary(w, reterr, "the cluster on %s stays%s%s%s%s", notes.keeper,
+                            stopped ? "; stopped, with their data kept: " : "", now,
+                            silent ? "; unreachable, and stopped on their return: " : "", later);
+}
+
+static const Step step_find_sides = {
+        .name = "abandon-probe",
+        .title = "Finding the two sides",
+        .refuses = true,
+        .apply = find_sides_apply,
+};
+
+static const Step step_decide = {
+        .name = "abandon-decide",
+        .title = "Recording in the history which side stays",
+        .point_of_no_return = true,
+        .apply = decide_apply,
+        .happened = decide_happened,
+};
+
+static const Step step_stop = {
+        .name = "abandon-stop",
+        .title = "Waiting until the other side has stopped its members",
+        .apply = stop_apply,
+};
+
+static const Step *const steps[] = { &step_find_sides, &step_decide, &step_stop };
+
+const Plan plan_abandon = { PLAN_STEPS(steps), .decides_without_etcd = true };

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "protocol/job-kind.h"
+
+const JobKind kind_abandon = {
+        .name = "abandon",
+        .action = "org.dhetcd1.rescue",
+        .nodes_max = 1,
+        .previews = true,
+        .ignores_stuck = true,
+        .doing = "abandoning the side of node",
+        .noun = "abandonment of the side of node",
+        .job_did = "abandoned",
+        .confirm = "The members on that side of the split are stopped, and their data is moved aside. What was written "
+                   "only there is no longer served.",
+        .synopsis = "abandon NODE",
+        .help = "End a split: give up the side that has this member",
+        .examples = { { "Show the plan, ask, and stop that side", "dhetcd abandon 10.128.1.149" },
+                      { "Without a question", "dhetcd abandon --yes 10.128.1.149" } },
+};

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "tls-facts.h"
+
+#include "basic/json-util.h"
+
+/* clang-format off */
+DEFINE_RECORD(PortFacts, port_facts,
+        FIELD(chain),
+        FIELD(anchor),
+        FIELD(trust));
+
+DEFINE_RECORD(TlsFacts, tls_facts,
+        FIELD_RECORD(client, port_facts),
+        FIELD_RECORD(peer, port_facts));
+/* clang-format on */
+
+TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool) {
+        const json_t *json = pool_take_json(pool, tls_facts_write(from));
+        TlsFacts *copy = pool_calloc(pool, 1, sizeof(TlsFacts));
+
+        if (!copy || record_read(tls_facts_type(), json, pool, copy, NULL) < 0)
+                return NULL;
+        return copy;
+}

@@ -1,0 +1,311 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The cluster has one history: hosts that return, jobs that have ended, splits, and the audit."""
+
+import hashlib
+import json
+import time
+import unittest
+
+from support import CONF, FOUND, REFUSED, STUCK, SUCCEEDED, At, LabCase, address
+from upgrade import UpgradeCase
+
+HISTORY = "/var/lib/dhetcd/history.jsonl"
+LOCK = "/var/lib/dhetcd/host/lock.json"
+ENDPOINTS = "/etc/sysconfig/deephaven/etcd/client/schema/endpoints"
+QUICK = "[job]\nStepTimeoutSec=40\n[recover]\nBudgetSec=5\nRetryBudgetSec=5\n[ssh]\nConnectTimeoutSec=5\n"
+BUILD = {"keys": 100, "meson_options": ["-Dfailpoints=true"]}
+
+
+class HistoryCase(LabCase):
+    clients_work = False  # while hosts are off, or on another side
+
+    def said(self, *argv, expect=SUCCEEDED, host="dh1"):
+        done = self.dhetcd(*argv, host=host)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def do(self, *argv, host="dh1"):
+        """Runs a job, and returns its ID."""
+        self.said(*argv, host=host)
+        return self.newest_job(host)["job"]
+
+    def history(self, host="dh1"):
+        return json.loads(self.said("history", "--json=short", host=host))
+
+    def findings(self, wanted, host="dh1"):
+        return [f for f in json.loads(self.dhetcd("doctor", "--json=short", host=host).stdout) if f["id"] == wanted]
+
+    def state(self, host):
+        path = self.lab.host(host).path("/var/lib/dhetcd/history-state.json")
+        return json.loads(path.read_text()) if path.exists() else {}
+
+    def off(self, *hosts):
+        for host in hosts:
+            self.lab.cut_power(host)
+
+    def on(self, *hosts):
+        for host in hosts:
+            self.lab.boot(host, wait=False)
+        for host in hosts:
+            self.wait(f"{host} is up", lambda at=self.lab.host(host): at.init_pid() and at.reachable())
+
+    def unit(self, host):
+        return [self.lab.exec(host, ["systemctl", verb, "dh-etcd"], check=False).stdout.strip()
+                for verb in ("is-active", "is-enabled")]
+
+    def put(self, host, value):
+        self.wait(f"{host} takes a write", lambda: not self.lab.etcdctl(host, "put", "/k", value, check=False).returncode)
+
+    def get(self, host):
+        return self.lab.etcdctl(host, "get", "--print-value-only", "/k").stdout.strip()
+
+    def wait_retired(self, *hosts):
+        for host in hosts:
+            at = self.lab.host(host)
+            self.wait(f"{host} has left", lambda at=at: at.address not in self.lab.read(at.name, ENDPOINTS)
+                      and not at.path(LOCK).exists() and not self.state(at.name).get("behind"))
+            self.assertEqual(self.unit(host), ["inactive", "disabled"])
+            self.assertTrue(list(at.path("/var/lib/etcd/dh").glob("*.remove-stop*/member/snap/db")), "its data is kept")
+
+    def wait_split(self, *hosts):
+        for host in hosts:
+            self.wait(f"{host} knows of the split", lambda host=host: self.state(host).get("rivals"))
+
+    def interrupt(self, point, argv, *hosts):
+        """The hosts lose power while the job of dh1 is at the point. Returns the job."""
+        cut = At(self, point, lambda: self.off(*hosts))
+        job = self.do(*argv, "--yes", "--no-block")
+        cut.join(300)
+        cut.done()
+        return job
+
+
+class Sequences(HistoryCase):
+    """Each test uses its lab up."""
+
+    seconds, independent = 90, True
+    lab_options = {"hosts": 3, "members": 3, **BUILD}
+    used = False
+
+    def setUp(self):
+        if Sequences.used:
+            self.new_lab()
+        Sequences.used = True
+        for host in self.lab.hosts:
+            self.lab.write(host.name, CONF, QUICK)
+
+    def restore_alone(self):
+        backup = self.do("backup")
+        self.off("dh2", "dh3")
+        return self.do("restore", "--yes", "--others-are-off", backup)
+
+    def test_a_removed_host_stops_nobody(self):
+        restore = self.restore_alone()
+        self.off("dh1")
+        self.on("dh2", "dh3")
+        self.put("dh2", "precious")
+        removal = self.do("remove", "--yes", address(1), host="dh2")
+        self.on("dh1")
+        self.wait_split("dh1", "dh2", "dh3")
+        self.put("dh1", "other")
+        self.assertEqual(self.get("dh3"), "precious")
+
+        for host in ("dh1", "dh2"):
+            sides = {f["host"]: f for f in self.findings("cluster-split", host) if "one side" in f["evidence"]}
+            self.assertRegex(sides[address(1)]["evidence"], rf"{address(1)}; revision: \d+; keys: 1\d\d; .*{restore}")
+            self.assertRegex(sides[address(2)]["evidence"], rf"{address(3)}; revision: \d+; keys: 1\d\d; .*{removal}")
+            self.assertIn(f"dhetcd abandon {address(1)}", sides[address(1)]["command"])
+            self.assertIn("cluster is split", self.lab.exec(host, ["journalctl", "-p", "crit", "-o", "cat"]).stdout)
+
+        self.assertIn(f"written only to {address(1)}", self.said("plan", "abandon", address(1), host="dh2"))
+        self.do("abandon", "--yes", address(1), host="dh2")
+        self.wait_retired("dh1")
+        self.assertEqual(self.get("dh1"), "precious")
+        self.assertEqual([change["kind"] for change in self.history()], ["remove", "abandon"])
+        self.assertEqual(self.findings("cluster-split", "dh2"), [])
+        self.assertTrue(self.findings("former-member"))
+        self.assertIn("either side", self.said("abandon", "--yes", address(2), expect=REFUSED, host="dh2"))
+
+    def test_a_side_that_nobody_watched(self):
+        """It has no entry of its own, and no quorum when the sides meet. The command works on the side that goes."""
+        self.restore_alone()
+        self.put("dh1", "restored")
+        self.off("dh1")
+        self.on("dh2", "dh3")
+        self.put("dh2", "precious")
+        self.wait("dh2 has noticed", lambda: self.state("dh2").get("served_without"))
+        self.off("dh2", "dh3")
+        self.on("dh1", "dh2")
+        self.wait_split("dh1", "dh2")
+        self.assertEqual(self.unit("dh2"), ["activating", "enabled"])
+
+        self.assertIn(f"on their return: {address(3)}", self.said("abandon", "--yes", address(2), host="dh2"))
+        self.on("dh3")
+        self.wait_retired("dh2", "dh3")
+        self.assertEqual(self.get("dh3"), "restored")
+
+    def test_an_ended_job_rests(self):
+        """It waits while the host that has ended it is off."""
+        other = self.do("backup", host="dh2")
+        job = self.interrupt("run.restore-decide.after-commit", ["restore", self.do("backup")], "dh1", "dh3")
+        self.said("recover", "--takeover", job, expect=STUCK, host="dh2")
+        self.do("restore", "--yes", "--others-are-off", other, job, host="dh2")
+        self.put("dh2", "precious")
+        self.off("dh2")
+
+        self.on("dh1", "dh3")
+        self.assertIn("could make a second cluster", self.said("watch", job, expect=STUCK))
+        self.assertEqual([self.unit(host)[0] for host in ("dh1", "dh3")], ["inactive"] * 2)
+        self.on("dh2")
+        self.wait_retired("dh1", "dh3")
+        self.wait("the job has ended", lambda: self.job(job)["state"] == "rescued")
+        self.assertEqual(self.get("dh1"), "precious")
+
+    def test_a_host_misses_three_jobs(self):
+        """It has no ssh key, the jobs' host has gone, their records are pruned, and the CA is another one."""
+        backup = self.do("backup")
+        self.lab.exec("dh3", ["sh", "-c", "rm /etc/dhetcd/ssh/id_* /root/.ssh/id_*; sync"])
+        self.lab.write("dh2", CONF, QUICK + "[job]\nKeepJobs=1\n")
+        self.said("watch", self.interrupt("run.restore-decide.after-commit", ["restore", backup], "dh3"))
+        self.do("restore", "--yes", backup)
+        self.do("remove", "--yes", address(1), host="dh2")
+        self.off("dh1")
+        self.do("renew", "--yes", "--first-phase", host="dh2")
+        self.do("renew", "--yes", "--continue", host="dh2")
+        self.put("dh2", "current")
+
+        self.on("dh3")
+        self.wait_retired("dh3")
+        self.assertEqual(self.get("dh3"), "current")
+        self.assertEqual(self.history("dh3"), self.history("dh2"))
+        self.do("add", "--move-data-aside", address(3), host="dh2")
+        self.lab.check_clients("dh2", "dh3", complete=True)
+
+    def test_a_renewal_goes_forward_for_all(self):
+        job = self.interrupt("forward.renew-retire.applied", ["renew"], "dh1", "dh3")
+        self.on("dh3")
+        self.put("dh2", "before")
+        self.said("recover", "--takeover", job, host="dh2")
+        self.lab.exec("dh2", ["systemctl", "restart", "--no-block", "dh-etcd"])
+        self.put("dh2", "after")
+        self.on("dh1")
+        self.said("watch", job)
+        self.assertEqual([(c["job"], c["host"], c["taken_over"]) for c in self.history()], [(job, address(2), True)])
+        self.assert_voters(3)
+        self.lab.check_clients(complete=True)
+
+
+class Audit(HistoryCase):
+    seconds = 25
+    lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "same"}, **BUILD}
+
+    def test_1_every_member_has_it(self):
+        self.assertEqual(self.history(), [])
+        first, second = self.do("add", address(2)), self.do("add", address(3), host="dh2")
+        self.assertEqual([(c["job"], c["host"], c["outcome"], len(c["members"])) for c in self.history("dh3")],
+                         [(first, address(1), "succeeded", 2), (second, address(2), "succeeded", 3)])
+        self.assertRegex(self.said("history", host="dh3"), rf"{first} +add {address(2)} +succeeded +2 +{address(1)}")
+
+        self.assertNotIn("can log in", self.said("plan", "remove", address(1)))
+        for host in ("dh2", "dh3"):
+            self.lab.write(host, CONF, "[ssh]\nUser=nobody\n")
+        self.assertIn("no member that stays can log in", self.said("plan", "remove", address(1)))
+        self.lab.all(lambda host: host.exec(["rm", "-f", CONF]))
+
+        self.assertIn(f"run on {address(2)}: dhetcd rollback {second}", self.said("rollback", "--yes", first, expect=REFUSED))
+        self.said("rollback", "--yes", second, host="dh2")
+        self.assertEqual([c["kind"] for c in self.history()], ["add", "add", "rollback"])
+
+        restore = self.do("restore", "--yes", first)
+        refusal = self.said("rollback", "--yes", "--force", first, expect=REFUSED)
+        self.assertRegex(refusal, rf"job {restore} \(restore\).*dhetcd remove {address(2)}")
+
+    def test_2_a_first_phase_is_respected(self):
+        self.lab.set_switch("dh1", ca="new")
+        first = self.do("renew", "--yes", "--first-phase")
+        self.assertIn(first, self.findings("job-unfinished", "dh2")[0]["evidence"])
+        self.assertIn("dhetcd renew --continue", self.said("add", address(3), expect=REFUSED, host="dh2"))
+        self.assertIn("--start-over", self.said("renew", "--yes", expect=REFUSED, host="dh2"))
+        self.do("renew", "--yes", "--start-over", "--first-phase")
+        self.do("renew", "--yes", "--continue", host="dh2")
+        self.lab.check_clients("dh1", "dh2", complete=True)
+        self.assertFalse([h.name for h in self.lab.hosts if h.path("/var/lib/dhetcd/renewal.tgz").exists()])
+
+    def test_3_damage_is_never_acted_on(self):
+        whole = self.history()
+        for spoil, words in (("sed -i s/128.1.149/128.1.148/", "does not match its checksum"),
+                             ("truncate -s 30M", "larger than"), ("sed -i 1s/2/3/", "has format 3")):
+            self.lab.exec("dh2", ["sh", "-c", f"{spoil} {HISTORY}"])
+            self.assertIn(words, self.said("history", expect=REFUSED, host="dh2"))
+            self.assertIn(words, self.said("remove", "--yes", address(2), expect=REFUSED))
+            self.lab.exec("dh2", ["sh", "-c", self.findings("history-damaged")[0]["command"]])
+            self.wait("dh2 has the history again", lambda: self.history("dh2") == whole)
+        self.assertEqual(self.unit("dh2"), ["active", "enabled"])
+
+    def test_4_ten_thousand_entries(self):
+        def seconds(*argv):
+            times = []
+            for _ in range(3):
+                began = time.monotonic()
+                self.assertIn(self.dhetcd(*argv).returncode, (SUCCEEDED, FOUND))
+                times.append(time.monotonic() - began)
+            return round(min(times), 2)
+
+        short = seconds("doctor"), seconds("plan", address(3))
+        lines = self.lab.read("dh1", HISTORY).splitlines()
+        entry = json.loads(lines[-1])
+        last = entry.pop("id")
+        for number in range(len(lines), 10001):
+            body = json.dumps({**entry, "parent": last, "number": number, "job": f"{number:08x}"}, separators=",:")[1:]
+            last = f"{number}-{hashlib.sha256((last + body).encode()).hexdigest()[:16]}"
+            lines.append(f'{{"id":"{last}",{body}')
+        self.lab.write("dh1", HISTORY, "\n".join(lines) + "\n", 0o600)
+        self.said("recover", "--all", host="dh2")
+        self.wait("dh2 has fetched them", lambda: self.lab.host("dh2").path(HISTORY).stat().st_size > 1e6)
+        self.assertEqual(self.history("dh2")[-1]["entry"], last)
+        print(f"doctor and plan: {short} s, and {seconds('doctor'), seconds('plan', address(3))} s with 10,000 entries")
+
+    def test_5_a_change_by_hand_is_adopted(self):
+        second = next(m for m in self.lab.members()["members"] if address(2) in m["peerURLs"][0])
+        self.lab.etcdctl("dh1", "member", "remove", f"{int(second['ID']):x}", check=False)
+        self.lab.exec("dh2", ["systemctl", "disable", "--now", "dh-etcd"])
+        self.put("dh1", "alone")
+        self.do("add", "--move-data-aside", address(3))
+        self.assertEqual([(c["kind"], c["left"]) for c in self.history("dh3")[-2:]], [("adoption", [address(2)]), ("add", [])])
+
+
+class UpgradeWhileWatching(HistoryCase, UpgradeCase):
+    seconds, release = 90, "1.1.0"
+    packages = (release, "present")
+    lab_options = {"hosts": 3, "members": 3, "keys": 100, "dhetcd": False, "switches": {"ca": "same", "client_files": "old"}}
+    gone, command = ("dh2", "dh3"), ("rescue", "--yes-i-lose-quorum")
+
+    def test_hosts_return_with_the_old_release(self):
+        self.off(*self.gone)
+        job = self.do(*self.command)
+        self.upgrade("dh1")
+        self.wait("the old watcher has gone", lambda: self.lab.exec("dh1", ["pgrep", "-f", "worker watch"], check=False).returncode)
+        self.wait("dh1 has a history", self.lab.host("dh1").path(HISTORY).exists)
+        self.assertEqual([(c["job"], c["kind"], len(c["missed"])) for c in self.history()], [(job, self.command[0], len(self.gone))])
+        self.put("dh1", "current")
+        self.bring_back()
+        self.wait_retired(*self.gone)
+        self.assertEqual(self.get("dh3"), "current")
+
+    def bring_back(self):
+        self.wait("dh1 has found them off", lambda: "Waiting for" in self.lab.exec("dh1", ["systemctl", "status", "dhetcd-history"]).stdout)
+        self.on(*self.gone)
+
+
+class UpgradeAfterRemoval(UpgradeWhileWatching):
+    release = "1.0.0"
+    packages = (release, "present")
+    gone, command = ("dh3",), ("remove", "--yes", address(3))
+
+    def bring_back(self):
+        self.on(*self.gone)
+        self.lab.exec("dh1", ["systemctl", "start", "dhetcd-recover.service"])  # as its timer does
+
+
+if __name__ == "__main__":
+    unittest.main()
