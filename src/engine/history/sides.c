@@ -196,7 +196,13 @@ static bool may_be_in_use(Exchange *x, const Peer *p, const EntryHost *self) {
                 return true;
         if (self->left_out && has_just_returned(x, p))
                 return false;
-        return peer_has_quorum(x, p);
+if (!peer_has_quorum(x, p))
+return false;
+
+/* A member whose leader the job has only just stopped needs an election timeout to notice. */
+if (p->source->history.last.open && work_sleep(x->work, LEADER_LOSS_TIMEOUT) >= 0)
+return peer_has_quorum(x, p);
+return true;
 }
 
 static void judge_peer(Exchange *x, Peer *p) {
