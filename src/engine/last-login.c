@@ -5,6 +5,7 @@
 #include "protocol/catalog.h"
 #include "protocol/host-methods.h"
 #include "remote/host-call.h"
+#include "remote/ssh-command.h"
 
 static bool reaches_the_others(const Work *w, Host *from) {
         _cleanup_(catalog_done) Catalog reached = {};
@@ -23,18 +24,33 @@ static bool reaches_the_others(const Work *w, Host *from) {
         return true;
 }
 
-void last_login_warn(Work *w) {
-        const Host *own = work_this_host(w);
+static bool has_ssh_key(const Work *w, const Host *other) {
+        SshOptions ssh = work_ssh_options(w);
+        _cleanup_free_ char *make_key = NULL;
+        _cleanup_strv_ char **command = NULL;
 
-        if (!own || !host_leaves(own) || work_members(w) < 3)
-                return;
+        if (ssh_command(other->address, &ssh, &command, NULL) < 0)
+                return false;
+        make_key = ssh_command_for_key(command);
+        return !make_key;
+}
+
+static bool stays_reachable(const Work *w, const Host *old) {
+        if (work_this_host(w)->number > 0) /* it has logged in to the others that stay, if there are any */
+                return work_members_after(w) > 1 || has_ssh_key(w, old);
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (!host_leaves(h) && reaches_the_others(w, h))
-                        return;
+                        return true;
+        return false;
+}
 
-        work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
-                   "This host leaves the cluster, and no member that stays can log in to all the others. Without this "
-                   "host no job can run, and a member that was away cannot catch up. Give one of them an ssh key, as "
-                   "/usr/share/doc/dhetcd/installing.md describes");
+void last_login_warn(Work *w) {
+        const Host *old = work_old_member(w);
+
+        if (old && !stays_reachable(w, old))
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                           "After this job no member can log in to the other hosts, so none can add a node, or tell a "
+                           "host that returns what it has missed. Give one an ssh key, as "
+                           "/usr/share/doc/dhetcd/installing.md describes");
 }

@@ -3,5 +3,5 @@
 
 #include "work.h"
 
-/* If this host leaves the cluster: warns unless a member that stays can log in to the others. */
+/* If a member leaves the cluster: warns unless a member that stays can log in to the others. */
 void last_login_warn(Work *w);

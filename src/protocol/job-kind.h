@@ -35,13 +35,14 @@ typedef struct JobKind {
         const char *action;       /* polkit's, for who asks for it */
         const JobOption *options; /* the last has no name; NULL: it takes none */
 
-        unsigned nodes_max; /* that are named; 0: it is about this host */
-        bool adds;          /* its nodes join the cluster */
-        bool rehearses;     /* with `adds`: they are only tried, and nothing of the job remains */
-        bool removes;       /* a member leaves for good: its node or, if it also adds, the option "old" */
-        bool leaves_out;    /* it may end a stuck job, and leaves silent members out: they are stopped on return */
-        bool queues;        /* it waits for other jobs, instead of being refused */
-        bool previews;      /* "dhetcd plan" shows what it would do */
+        unsigned nodes_max;  /* that are named; 0: it is about this host */
+        bool adds;           /* its nodes join the cluster */
+        bool names_any_host; /* its node may be this host */
+        bool rehearses;      /* with `adds`: they are only tried, and nothing of the job remains */
+        bool removes;        /* a member leaves for good: its node or, if it also adds, the option "old" */
+        bool leaves_out;     /* it may end a stuck job, and leaves silent members out: they are stopped on return */
+        bool queues;         /* it waits for other jobs, instead of being refused */
+        bool previews;       /* "dhetcd plan" shows what it would do */
 
         bool ignores_stuck;   /* it is begun although a stuck job has locked this host */
         bool cancels_late;    /* canceling stops its worker even after the point of no return */

@@ -26,7 +26,7 @@ void job_request_done(JobRequest *q) {
         *q = (JobRequest){};
 }
 
-static int check_node(const char *node, char **nodes, char **reterr) {
+static int check_node(const char *node, char **nodes, bool may_be_own, char **reterr) {
         int r = address_check(node);
 
         if (r == -EADDRNOTAVAIL)
@@ -42,7 +42,7 @@ static int check_node(const char *node, char **nodes, char **reterr) {
         r = address_is_local(node);
         if (r < 0)
                 return fail(reterr, r, "This host's own addresses cannot be read: %s", strerror(-r));
-        if (r > 0)
+        if (r > 0 && !may_be_own)
                 return fail(reterr, -EINVAL,
                             "%s is this host's own address; name only other hosts, and run the command on a member of "
                             "the cluster",
@@ -63,7 +63,7 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
                         node = address;
                 if (strv_length(q->nodes) >= max)
                         return fail(reterr, -EINVAL, "A job can have at most %u nodes", max);
-                r = check_node(node, q->nodes, reterr);
+                r = check_node(node, q->nodes, q->kind->names_any_host, reterr);
                 if (r >= 0)
                         r = strv_append(&q->nodes, node);
         }
@@ -183,7 +183,7 @@ static int check_options(const JobKind *kind, const json_t *options, char **rete
         for (const JobOption *o = kind->options; o && o->name; o++)
                 if (o->required && !json_object_get(options, o->name))
                         return fail(reterr, -EINVAL, "Option '%s' is missing", o->name);
-        if (old && check_node(old, NULL, reterr) < 0)
+        if (old && check_node(old, NULL, /* may_be_own= */ false, reterr) < 0)
                 return -EINVAL;
         if (dir && (*dir != '/' || strlen(dir) >= PATH_MAX || strstr(dir, "/../") || strstr(dir, "//") ||
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))

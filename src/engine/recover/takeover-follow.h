@@ -4,6 +4,6 @@
 #include "engine/work.h"
 #include "job-recover.h"
 
-/* If another host has gone on with the job, or without it: waits for its end there and brings only this host to the same
- * outcome. Returns 0 if nobody did and the job is to be recovered; else its final TxnState, or a negative errno. */
+/* If another host has gone on with the job, or without it: waits for its end there and follows. Returns 0 if
+ * nobody did and the job is to be recovered; else its final TxnState, or a negative errno. */
 int takeover_follow(Work *w, const Recovery *how, char **reterr) _must_check_;

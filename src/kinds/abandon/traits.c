@@ -6,6 +6,7 @@ const JobKind kind_abandon = {
         .name = "abandon",
         .action = "org.dhetcd1.rescue",
         .nodes_max = 1,
+        .names_any_host = true,
         .previews = true,
         .ignores_stuck = true,
         .doing = "abandoning the side of node",

@@ -10,6 +10,8 @@ from support import CONF, FOUND, REFUSED, STUCK, SUCCEEDED, At, LabCase, address
 from upgrade import UpgradeCase
 
 HISTORY = "/var/lib/dhetcd/history.jsonl"
+KEY = "/etc/dhetcd/ssh/id_ed25519"
+CTL = "/usr/illumon/latest/bin/etcdctl.sh"
 LOCK = "/var/lib/dhetcd/host/lock.json"
 ENDPOINTS = "/etc/sysconfig/deephaven/etcd/client/schema/endpoints"
 QUICK = "[job]\nStepTimeoutSec=40\n[recover]\nBudgetSec=5\nRetryBudgetSec=5\n[ssh]\nConnectTimeoutSec=5\n"
@@ -54,10 +56,12 @@ class HistoryCase(LabCase):
                 for verb in ("is-active", "is-enabled")]
 
     def put(self, host, value):
-        self.wait(f"{host} takes a write", lambda: not self.lab.etcdctl(host, "put", "/k", value, check=False).returncode)
+        self.wait(f"{host} takes a write",
+                  lambda: not self.lab.etcdctl(host, "put", "/k", value, check=False).returncode)
 
     def get(self, host):
-        return self.lab.etcdctl(host, "get", "--print-value-only", "/k").stdout.strip()
+        """Through the host's own client folder."""
+        return self.lab.exec(host, [CTL, "get", "--print-value-only", "/k"]).stdout.strip()
 
     def wait_retired(self, *hosts):
         for host in hosts:
@@ -100,7 +104,11 @@ class Sequences(HistoryCase):
         return self.do("restore", "--yes", "--others-are-off", backup)
 
     def test_a_removed_host_stops_nobody(self):
-        restore = self.restore_alone()
+        self.lab.exec("dh1", ["sh", "-c", "rm -f /etc/dhetcd/ssh/id_* /root/.ssh/id_*"])
+        self.off("dh2", "dh3")
+        self.assertIn("no member can log in", self.said("rescue", "--yes-i-lose-quorum"))
+        rescue = self.newest_job()["job"]
+        self.lab.write("dh1", KEY, self.lab.read("dh2", KEY), 0o600)
         self.off("dh1")
         self.on("dh2", "dh3")
         self.put("dh2", "precious")
@@ -112,7 +120,7 @@ class Sequences(HistoryCase):
 
         for host in ("dh1", "dh2"):
             sides = {f["host"]: f for f in self.findings("cluster-split", host) if "one side" in f["evidence"]}
-            self.assertRegex(sides[address(1)]["evidence"], rf"{address(1)}; revision: \d+; keys: 1\d\d; .*{restore}")
+            self.assertRegex(sides[address(1)]["evidence"], rf"{address(1)}; revision: \d+; keys: 1\d\d; .*{rescue}")
             self.assertRegex(sides[address(2)]["evidence"], rf"{address(3)}; revision: \d+; keys: 1\d\d; .*{removal}")
             self.assertIn(f"dhetcd abandon {address(1)}", sides[address(1)]["command"])
             self.assertIn("cluster is split", self.lab.exec(host, ["journalctl", "-p", "crit", "-o", "cat"]).stdout)
@@ -185,7 +193,8 @@ class Sequences(HistoryCase):
         job = self.interrupt("forward.renew-retire.applied", ["renew"], "dh1", "dh3")
         self.on("dh3")
         self.put("dh2", "before")
-        self.said("recover", "--takeover", job, host="dh2")
+        self.assertIn(f"member {address(1)} is not healthy",
+                      self.said("recover", "--takeover", job, expect=1, host="dh2"))
         self.lab.exec("dh2", ["systemctl", "restart", "--no-block", "dh-etcd"])
         self.put("dh2", "after")
         self.on("dh1")
@@ -206,13 +215,8 @@ class Audit(HistoryCase):
                          [(first, address(1), "succeeded", 2), (second, address(2), "succeeded", 3)])
         self.assertRegex(self.said("history", host="dh3"), rf"{first} +add {address(2)} +succeeded +2 +{address(1)}")
 
-        self.assertNotIn("can log in", self.said("plan", "remove", address(1)))
-        for host in ("dh2", "dh3"):
-            self.lab.write(host, CONF, "[ssh]\nUser=nobody\n")
-        self.assertIn("no member that stays can log in", self.said("plan", "remove", address(1)))
-        self.lab.all(lambda host: host.exec(["rm", "-f", CONF]))
-
-        self.assertIn(f"run on {address(2)}: dhetcd rollback {second}", self.said("rollback", "--yes", first, expect=REFUSED))
+        self.assertIn(f"run on {address(2)}: dhetcd rollback {second}",
+                      self.said("rollback", "--yes", first, expect=REFUSED))
         self.said("rollback", "--yes", second, host="dh2")
         self.assertEqual([c["kind"] for c in self.history()], ["add", "add", "rollback"])
 
@@ -271,29 +275,34 @@ class Audit(HistoryCase):
         self.lab.exec("dh2", ["systemctl", "disable", "--now", "dh-etcd"])
         self.put("dh1", "alone")
         self.do("add", "--move-data-aside", address(3))
-        self.assertEqual([(c["kind"], c["left"]) for c in self.history("dh3")[-2:]], [("adoption", [address(2)]), ("add", [])])
+        self.assertEqual([(c["kind"], c["left"]) for c in self.history("dh3")[-2:]],
+                         [("adoption", [address(2)]), ("add", [])])
 
 
 class UpgradeWhileWatching(HistoryCase, UpgradeCase):
     seconds, release = 90, "1.1.0"
     packages = (release, "present")
-    lab_options = {"hosts": 3, "members": 3, "keys": 100, "dhetcd": False, "switches": {"ca": "same", "client_files": "old"}}
+    lab_options = {"hosts": 3, "members": 3, "keys": 100, "dhetcd": False,
+                   "switches": {"ca": "same", "client_files": "old"}}
     gone, command = ("dh2", "dh3"), ("rescue", "--yes-i-lose-quorum")
 
     def test_hosts_return_with_the_old_release(self):
         self.off(*self.gone)
         job = self.do(*self.command)
         self.upgrade("dh1")
-        self.wait("the old watcher has gone", lambda: self.lab.exec("dh1", ["pgrep", "-f", "worker watch"], check=False).returncode)
+        self.wait("the old watcher has gone",
+                  lambda: self.lab.exec("dh1", ["pgrep", "-f", "worker watch"], check=False).returncode)
         self.wait("dh1 has a history", self.lab.host("dh1").path(HISTORY).exists)
-        self.assertEqual([(c["job"], c["kind"], len(c["missed"])) for c in self.history()], [(job, self.command[0], len(self.gone))])
+        self.assertEqual([(c["job"], c["kind"], len(c["missed"])) for c in self.history()],
+                         [(job, self.command[0], len(self.gone))])
         self.put("dh1", "current")
         self.bring_back()
         self.wait_retired(*self.gone)
         self.assertEqual(self.get("dh3"), "current")
 
     def bring_back(self):
-        self.wait("dh1 has found them off", lambda: "Waiting for" in self.lab.exec("dh1", ["systemctl", "status", "dhetcd-history"]).stdout)
+        self.wait("dh1 has found them off",
+                  lambda: "Waiting for" in self.lab.exec("dh1", ["systemctl", "status", "dhetcd-history"]).stdout)
         self.on(*self.gone)
 
 

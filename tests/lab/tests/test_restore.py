@@ -150,9 +150,8 @@ class Restore(RestoreCase):
     def test_4_lost_members(self):
         """One boots during the restore and one after it. Neither is in anybody's endpoints, and both are stopped."""
         backup = self.backup()
-        self.lab.write("dh1", "/etc/systemd/system/dhetcd-notify@.service",
-                       "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'dhetcd show --json=short %i >>/root/notified'\n")
-        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
+        self.lab.write("dh1", "/etc/dhetcd/notify.conf", "MAIL_TO=root\n", 0o600)
+        self.lab.write("dh1", "/usr/sbin/sendmail", "#!/bin/sh\ncat | logger -t mailed\n", 0o755)
         self.lab.cut_power("dh2")
         self.lab.cut_power("dh3")
         self.assertIn("--others-are-off", self.restore(backup, expect=REFUSED))
@@ -164,8 +163,8 @@ class Restore(RestoreCase):
         self.assertEqual(self.lab.read("dh1", f"{CLIENTS}/schema/endpoints"), f"https://{address(1)}:2379\n")
 
         def is_stopped(number):
-            notified = self.lab.host("dh1").path("/root/notified")
-            return f"{address(number)} returned with the old cluster's data" in notified.read_text()
+            mailed = self.lab.exec("dh1", ["journalctl", "-o", "cat", "-t", "mailed"]).stdout
+            return f"{address(number)} returned with the old cluster's data" in mailed
 
         self.wait("dh2 is stopped", lambda: is_stopped(2))
         self.lab.boot("dh3", wait=False)
@@ -185,23 +184,29 @@ class TwoClusters(RestoreCase):
     seconds = 90
     lab_options = {"hosts": 3, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
 
-    def test_doctor_names_the_current_one(self):
+    def test_doctor_shows_both(self):
+        for host in ("dh2", "dh3"):
+            self.lab.exec(host, ["systemctl", "mask", "dhetcd-history"])
         backup = self.backup()
         self.lab.cut_power("dh2")
         self.lab.cut_power("dh3")
         self.run_dhetcd("rescue", "--yes-i-lose-quorum", f"--from-snapshot={backup}")
         self.lab.check_packages("dh1")
-        self.lab.exec("dh1", ["systemctl", "stop", "dhetcd-recover.timer", "dhetcd-watch-*"])
+        self.lab.exec("dh1", ["systemctl", "mask", "--now", "dhetcd-history"])
         self.lab.boot("dh2", wait=False)
         self.lab.boot("dh3")
 
+        self.wait("they have served for long", lambda: "one side has" in self.dhetcd("doctor").stdout, 120)
         for host in ("dh1", "dh2"):
             found = json.loads(self.run_dhetcd("--json=short", "doctor", expect=FOUND, host=host))
-            self.assertEqual(found[0]["id"], "cluster-split", found)
-            self.assertIn(f"The current cluster is the one on {address(1)}", found[0]["evidence"])
+            self.assertEqual({(f["id"], f["host"]) for f in found[:2]}, {("cluster-split", address(n)) for n in (1, 2)})
             self.assertFalse([f for f in found if f["where"] == address(1) and "dh-etcd" in f["command"]], found)
 
+        self.lab.all(lambda host: host.exec(["systemctl", "unmask", "dhetcd-history"]))
         self.run_dhetcd("recover", "--all")
+        self.wait("the split is reported", lambda: "is split" in self.lab.exec("dh2", ["journalctl", "-p2"]).stdout)
+        self.assertEqual((self.unit("dh2"), self.unit("dh3")), ("active", "active"))
+        self.run_dhetcd("abandon", "--yes", address(3))
         self.wait("both are stopped", lambda: self.unit("dh2") == self.unit("dh3") == "inactive")
         self.assert_restored(1)
 
@@ -211,7 +216,7 @@ class StuckRestore(RestoreCase):
     lab_options = {"hosts": 4, "members": 4, "switches": {"ca": "same"}}
 
     def test_a_member_returns_meanwhile(self):
-        """Two restored members serve, and the third does not start. A retry stops the member that was left out."""
+        """Two restored members serve, and the third does not start. The member that was left out is stopped."""
         backup = self.backup()
         self.lab.cut_power("dh4")
         with failing(self.lab, "dh3", "*-restore-start-*"):
@@ -219,9 +224,8 @@ class StuckRestore(RestoreCase):
             job = self.newest_job()["job"]
             self.lab.boot("dh4", wait=False)
             self.wait("dh4 accepts logins", self.lab.host("dh4").reachable)
-            self.run_dhetcd("recover", job, expect=STUCK)
+            self.wait("dh4 is stopped", lambda: "returned with the old cluster's data" in str(self.journal(job)))
             self.assertEqual((self.unit("dh4"), self.unit("dh4", "is-enabled")), ("inactive", "disabled"))
-            self.assertIn(f"{address(4)} returned with the old cluster's data", self.run_dhetcd("show", job))
         self.run_dhetcd("recover", job)
         self.assert_restored(3)
 
