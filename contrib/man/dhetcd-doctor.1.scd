@@ -82,6 +82,16 @@ on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 	member's), are not the members.
 	After a change of members *cnf-stale* stays until the installer has run with the corrected _cluster.cnf_.
 
+*auth-off*
+	etcd asks nobody for a password.
+
+*data-damaged*
+	A member does not start, and its journal says that its database or WAL is damaged. The command replaces it where a quorum serves,
+	rescues another member that has usable data, or else restores the newest backup.
+
+*data-set-aside*
+	A note for each folder in which a job has kept old data, with its size, job and date. *dhetcd prune-data* deletes them.
+
 *room-low*, *database-full*
 	The file system of a member's data has too little space for its WAL files (seven of 64 MiB, and at least two more than it
 	has) and for the database to grow by a quarter or 64 MiB; the database has reached nine tenths of _quota-backend-bytes_.
@@ -101,7 +111,7 @@ on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 	It still counts towards the quorum.
 
 *voter-silent*, *voter-behind*
-	A member that has its data does not answer; if its host is permanently lost, remove or replace it. A member answers, but has
+	A member that has its data does not answer, with etcd's own words if its start has failed; if its host is permanently lost, remove or replace it. A member answers, but has
 	no leader or lags by more than 1000 entries.
 
 *version-mixed*, *version-hazard*, *dhetcd-version*
@@ -127,7 +137,7 @@ on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 	off; _force-new-cluster_ is on.
 
 *certificate-ends*, *certificate-ended*
-	A certificate, or a CA, of a member's config.yaml expires within 60 days; it has expired, or is not valid yet. *dhetcd renew* makes new ones.
+	A certificate, or a CA, of a member's config.yaml or of a client folder expires within 60 days; it has expired, or is not valid yet. *dhetcd renew* makes new ones.
 
 *backup-old*
 	*dhetcd-backup.timer* is enabled on a host, but the last good backup on any host is more than 50 hours old.

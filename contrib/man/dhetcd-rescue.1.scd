@@ -6,7 +6,7 @@ dhetcd-rescue - continue with one member after the quorum is permanently lost
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] *rescue* [*--yes-i-lose-quorum*] [*--from-snapshot=*_JOB_|_FILE_] [_JOB_]
+*dhetcd* [OPTION...] *rescue* [*--yes-i-lose-quorum*] [*--compact*] [*--from-snapshot=*_JOB_|_FILE_] [_JOB_]
 
 # DESCRIPTION
 
@@ -25,11 +25,13 @@ and if part of its data is outside the data directory, by _wal-dir_ in _config.y
 minor version as *etcd*, or if the backup fails in a throwaway etcd or would lock the root client out.
 
 With the option, the rescue is an ordinary job: it appears in *list*, *watch*, *show* and the journal, can be canceled, and
-is recovered after a crash. It locks this host, stops and disables *dh-etcd*, and moves the data directory to
+is recovered after a crash. It locks this host, and tries etcd on a copy in _/var/lib/dhetcd_ (*rescue-try*; see TRIALS in
+*dhetcd-steps*(7)). Damaged data, an expired certificate, a wrong password or a full database refuse the job there. Then it
+stops and disables *dh-etcd*, and moves the data directory to
 _DIRECTORY.dhetcd-JOB.rescue-data_, where it stays. A copy takes its place, or the backup is restored there as in
 *dhetcd-restore*(1). Only this member is left in _initial-cluster_. With the member's own data, _force-new-cluster: true_ is
 set for one start and then removed again; the rest of _config.yaml_ is unchanged. Finally *dh-etcd* is enabled if it was
-before, restarted, and tested with a read and a write.
+before, restarted, and tested with a read and a write. Alarms are cleared.
 
 The point of no return is the moment when etcd is ready, because clients may write from then on. Before it, a failure rolls
 the rescue back, and so does a quorum of the other members that has returned. A power cut or a crash while etcd is starting

@@ -6,9 +6,9 @@ dhetcd-restore - restore the whole cluster from a backup
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] *restore* [*--yes*] [*--others-are-off*] _BACKUP_ [_JOB_]
+*dhetcd* [OPTION...] *restore* [*--yes*] [*--others-are-off*] [*--leave-out=*_ADDRESSES_] _BACKUP_ [_JOB_]
 
-*dhetcd* [OPTION...] *plan restore* [*--others-are-off*] _BACKUP_ [_JOB_]
+*dhetcd* [OPTION...] *plan restore* [*--others-are-off*] [*--leave-out=*_ADDRESSES_] _BACKUP_ [_JOB_]
 
 # DESCRIPTION
 
@@ -26,7 +26,7 @@ The result is a new cluster with a new ID. Its revision is raised above any that
 revisions count as compacted, so that watches fail instead of missing changes. The plan says so if the installed *etcdutl*
 cannot do that. *Restart Deephaven's processes afterwards* in either case.
 
-Every member needs an *etcdutl* or *etcdctl* of etcd's minor version in _/usr/bin_ or _/usr/local/bin_, room for the backup in
+Every member needs an *etcdutl* or *etcdctl* of etcd's minor version in _/usr/bin_ or _/usr/local/bin_, room for the backup and 192 MiB in
 _/var/lib/dhetcd_, and room for the restored data beside the present data.
 
 # STEPS
@@ -36,12 +36,20 @@ _/var/lib/dhetcd_, and room for the restored data beside the present data.
 	passwords. If the backup has other passwords, the client folders will get those. Refuses the job if root could not log in
 	afterwards.
 
+	The data is mended there, before any member has it. Alarms are cleared. Authentication is switched on, unless it is known to
+	be off in the cluster too, or *--without-authentication* is given. If the database has more than 95 % of a member's quota, its
+	history is discarded.
+
 *restore-lock*, *restore-unpack*
 	Locks every host. A member's host that has Deephaven's software but no configuration of etcd gets the backup's; it must have the
 	address of one of the backup's members.
 
-*restore-stage*, *restore-save*
-	Restores the backup beside each member's data, while the cluster runs. With a quorum, saves the present data as this job's
+*restore-stage*, *restore-try*
+	Sends the backup to all members at once, and restores it beside their data, while the cluster runs. Then each member's etcd is
+	tried on a copy of that; see TRIALS in *dhetcd-steps*(7). A failure refuses the job. A plan makes no trial.
+
+*restore-save*
+	With a quorum, saves the present data as this job's
 	backup; restoring that backup undoes the restore. Writes between then and the swap exist only in the old data.
 
 *restore-block*, *restore-config*, *restore-swap*
@@ -56,8 +64,8 @@ _/var/lib/dhetcd_, and room for the restored data beside the present data.
 *restore-start*, *restore-verify*, *unlock*
 	Starts the members, which ends the outage. Verifies data, members and clients, and prints what is left to do.
 
-The old data stays beside each data directory as _DIRECTORY.dhetcd-JOB.restore-stage_, or inside it if it is a mount point. Delete it
-when it is no longer needed.
+The old data stays beside each data directory as _DIRECTORY.dhetcd-JOB.restore-stage_, or inside it if it is a mount point.
+*dhetcd prune-data* deletes it.
 
 # MEMBERS THAT DO NOT ANSWER
 

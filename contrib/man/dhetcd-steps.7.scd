@@ -102,7 +102,7 @@ stopped where the member is removed. While a job has a member stopped, nobody el
 	The script runs on the host itself, and can write only unit files and _/etc/etcd/dh_. A rollback restores the unit files
 	that have "etcd" in their name. etcd is ready only once it has its data. As long as data arrives, the job waits up to
 	*SyncTimeoutSec=*, even if the script has given up, and suspends the unit's *TimeoutStartSec=*. Undo: etcd is stopped and
-	disabled, the old files are restored, and etcd's data is moved aside, never deleted. _/var/lib/etcd/dh_ is kept for that
+	disabled, the old files are restored, and etcd's data is moved aside, not deleted. _/var/lib/etcd/dh_ is kept for that
 	data, even if the job created it.
 
 	A learner that gets the leader's snapshot often waits 7 seconds before it serves. To end that wait, it is restarted once,
@@ -200,11 +200,28 @@ With four members and a new CA, *remove-dead-early* removes the dead member befo
 quorum is three, and each restart of a living member would stop all writes. A dead member is never added again, so a job
 that is rolled back after either step has *failed*.
 
+A member whose certificate has expired counts as dead, since no new node could connect to it. If it is the leader, it has to be
+stopped first.
+
+# TRIALS
+
+Before *restore*, *rescue* and *renew* depend on a member's etcd, they start it in a private network that has the host's addresses. It
+is the program of *dh-etcd.service*, with that unit's user, groups and _Environment=_, with the member's _config.yaml_ and certificates,
+as a cluster of its own. It gets a copy of the data that it will have; in a renewal, a member that serves gets empty data. The root client logs in, has
+all data read and, except in a renewal, writes a key. The host's client folders are tried as their owners, and must work as they did
+before the job. The peer port must accept the member's own certificate. *--force* leaves those two out.
+
+A failure ends the job before its point of no return, and quotes etcd. The whole log of a failed start is in the journal of
+_dhetcd-trial-\*_ on that host. *defrag* and *renew* also try the start alone, before they stop a member.
+
+A trial does not cover the network between the hosts, a wrapper around etcd, or other settings of the unit.
+
 # DEFRAGMENTING
 
-*dhetcd defrag* chooses the members (*defrag-probe*), locks their hosts (*lock*), checks that each has *etcdutl* (*defrag-check*), and saves a
+*dhetcd defrag* chooses the members (*defrag-probe*), locks their hosts (*lock*), checks that each has *etcdutl* and can start etcd (*defrag-check*), and saves a
 *backup*. With *--compact*, *compact* discards the history. Then *defrag* takes one member at a time: its host stops etcd, copies the database,
-has *etcdutl* defragment the copy, compares the hashes of the copy's data before and after, renames the copy into place, and starts etcd. All work on the
+has *etcdutl* defragment the copy, compares the hashes of the copy's data before and after, renames the copy into place, and starts etcd. Where the disk has no room for
+two copies, a hard link takes the place of the first. All work on the
 files is done as etcd's user. Online defragmentation is not used: it can corrupt data before etcd 3.4.38 and 3.5.23. *disarm* clears
 the alarm NOSPACE if every database is below 95 % of its quota, and *verify* checks members, data and clients.
 
@@ -215,19 +232,20 @@ old database or the defragmented one. If the job has already compacted the histo
 
 *dhetcd renew* checks the members (*renew-probe*), locks their hosts (*lock*), and runs the generator (*generate*). In
 *renew-prepare*, each host unpacks the package on copies. Up to here the job is refused if a certificate's issuer has
-another name than the generator's, if a new certificate is not valid for the clients' _authority_, or if the generator
-reuses a CA that expires within 60 days.
+another name than the generator's, if a new certificate is not valid for the clients' _authority_, lacks a name or a use of the old
+one, or has a name that _allowed-cn_ refuses, or if the generator reuses a CA that expires within 60 days.
 
 After a *backup* comes the first phase, *renew-trust*: members and clients trust the new certificates beside the old ones, each host gets the
 new package, and for a new CA the members are restarted one at a time. In the second phase *renew-members* replaces the content of the
 certificates and keys of one member after the other, without a restart, and every host tries its clients and peers after each. _config.yaml_
 does not change. For a moment the certificate's file is a link to the key's, so that one rename changes both. *renew-clients* does the same for
-client certificates. *renew-gate* checks once more, and is the point of no return. *renew-finish* and *renew-retire* drop the old CA, except from
+client certificates. *renew-try* is the trial with the new files. *renew-gate* checks once more, and is the point of no return. *renew-finish* and *renew-retire* drop the old CA, except from
 a file that verifies client certificates; a running etcd trusts it until its next restart.
 
-If a member's certificate or CA has expired, or will within 15 minutes, a member that restarts alone could not rejoin. Then
+If a member's certificate or CA has expired, or will within 15 minutes, a member that restarts alone could not rejoin. Nor could
+the job watch it if the root client's certificate has expired. Then
 the files are changed on all hosts, *renew-restart* restarts all members together after the point of no return, and only
-*verify* can test the clients. If etcd returns no member list, the members are those of _initial-cluster_, on which all
+the trial tests the clients before that. If etcd returns no member list, the members are those of _initial-cluster_, on which all
 hosts must agree, and no backup is made.
 
 After *renew-gate* every host's history gets the decision, before a member is restarted or the old CA is dropped. A takeover that finds

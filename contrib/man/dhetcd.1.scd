@@ -194,16 +194,21 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	Make a backup, then free the unused space in the members' databases. One member at a time is stopped for this; the leader
 	comes last, after it has transferred its leadership. A dead member is skipped, and so is one that would gain less than a
 	tenth of its database or 16 MiB. The job is refused if the quorum cannot spare a member because another is dead, or if a
-	disk has no space for two copies of the database. With one or two members, the cluster takes no writes during the job, and
+	disk has no space for the used part of the database. With one or two members, the cluster takes no writes during the job, and
 	the plan says so. The alarm NOSPACE is cleared once no database is at its quota; if one still is, the job has *failed*. Asks
 	for confirmation; see *--yes*. Needs *org.dhetcd1.defrag*. See *dhetcd-steps*(7).
+
+*prune-data*
+	List the data that restores, rescues, removals and rollbacks have set aside on this host and the members' hosts, with size, job
+	and date, and delete it. *plan prune-data* only lists it. Nothing else deletes such data. A folder that _config.yaml_ names or an
+	etcd uses is kept. Needs no quorum. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.restore*.
 
 *renew*
 	Give all members, and the clients on their hosts, new certificates from the vendor's generator. First, members and clients
 	trust both the old and the new certificates. Then one member at a time gets its new ones, and every client is tested. If
 	_cluster.cnf_ has hosts outside the job whose clients must learn a new CA, the job ends after the first phase with exit code
 	0, and prints what to run; see *--continue*. If a certificate has expired, all members are restarted together, and the plan
-	announces that outage. The job is refused if a member is dead, or if its certificate was not issued by the generator. A
+	announces that outage. The job is refused if a member is dead, or if a new certificate has another issuer or fewer names. A
 	finished renewal cannot be rolled back. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.renew*. See
 	*dhetcd-steps*(7).
 
@@ -338,7 +343,7 @@ A verb refuses an option that it does not take, with exit code 2.
 
 *--move-data-aside*
 	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: if the new node already has etcd data, move it
-	aside instead of refusing. It is never deleted.
+	aside instead of refusing. Only *prune-data* deletes it.
 
 *--require-odd*
 	With *add*, *plan*, *check*, *rehearse*, *schedule*, *grow* and *replace*: refuse when the cluster would end with an even number of members. Otherwise that is a warning.
@@ -366,12 +371,31 @@ A verb refuses an option that it does not take, with exit code 2.
 
 *--force*
 	With *rollback*: proceed even if files have changed since the job; those files keep their changes. With *defrag*: include
-	members that would gain little. With *renew*: also replace certificates that the generator did not issue; their CA stays
-	trusted. With *plan* and *check*: as with *defrag* and *renew*.
+	members that would gain little. With *renew*: also replace certificates whose issuer has another name than the new ones'; their CA stays
+	trusted. With *renew* and *restore*: proceed although a client folder or a peer fails in the trial. With *plan* and *check*: as with
+	those verbs.
 
 *--compact*
-	With *defrag*, *plan* and *check*: discard the history of all keys first, and defragment every member. That cannot be undone: a client that
+	With *defrag*, *rescue*, *plan* and *check*: discard the history of all keys first, and defragment every member. That cannot be undone: a client that
 	watches or reads from an older revision gets an error.
+
+*--drop-names*
+	With *renew*, *plan* and *check*: accept new certificates that lack alternative names of the old ones, or their use for servers
+	or for clients.
+
+*--partial*
+	With *renew*, *plan* and *check*, once a certificate has expired: proceed although members are off, or have no usable data. If the
+	others are a quorum, those members are left out; remove or replace them afterwards. Otherwise every host that answers gets its
+	certificates, nothing is restarted, and the cluster still needs *rescue* or *restore*.
+
+*--leave-out=*_ADDRESSES_
+	With *restore*, *plan* and *check*: restore without these members, separated by commas. Their etcd must not run.
+
+*--without-authentication*
+	With *restore*, *rescue*, *plan* and *check*: if authentication is off in the backup, leave it off.
+
+*--of-job=*_JOB_
+	With *prune-data*, *plan* and *check*: only the data that this job has set aside. It takes the whole ID.
 
 *--first-phase*
 	With *renew*, *plan* and *check*: stop once members and clients trust the new certificates, even if no host is outside the
@@ -405,7 +429,7 @@ A verb refuses an option that it does not take, with exit code 2.
 	With *trust*: accept the key with this fingerprint, as *ssh-keygen -l* prints it, and no other, without asking.
 
 *--yes*
-	With *remove*, *replace*, *defrag*, *renew*, *restore* and *rollback*: do not ask for confirmation. With *trust*: accept the
+	With *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore* and *rollback*: do not ask for confirmation. With *trust*: accept the
 	keys that the host offers; use this only if nobody can intercept the connection.
 
 *--list*

@@ -29,6 +29,9 @@ each call, in a sandboxed transient unit:
 	One of the vendor's scripts, started by a call. *dhetcd-steps*(7) says what the scripts can write, and how files are
 	replaced. If systemd cannot set up the unit's mounts, the script is not run.
 
+*dhetcd-trial-*_PID_*.service*
+	Runs this member's etcd in a private network; see TRIALS in *dhetcd-steps*(7). It can write only a copy of the data.
+
 *dhetcd-survey-*_PID_*.service*
 	Tries the client folders and the peer ports for the checks of *dhetcd-doctor*(1), in a sandbox that can write none of the
 	host's files. Each client folder is read and tried as its owner, and the peer ports as the user _etcd_. On a new node it
@@ -194,7 +197,7 @@ _/etc/dhetcd/dhetcd.conf_
 	neither.
 
 *org.dhetcd1.restore*
-	Give every member the data of a backup, and cancel that again. Details: *nodes* (this host), *kind*. The group _dhetcd_ does not have it.
+	Give every member the data of a backup or delete data that was set aside, and cancel that again. Details: *nodes* (this host), *kind*. The group _dhetcd_ does not have it.
 
 *org.dhetcd1.rescue*
 	Make this member a cluster of its own where the quorum is lost, and cancel that again. Details: *nodes* (this host), *job* (the stuck one that it

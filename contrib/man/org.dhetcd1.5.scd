@@ -46,14 +46,19 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	Of "defrag" and "renew", which take no nodes, and do what the verbs and options of these names do:
 
 	*compact* (b, false; of "defrag")++
-*first-phase*, *continue* (b, false; of "renew")++
+*first-phase*, *continue*, *drop-names*, *partial* (b, false; of "renew")++
 *force* (b, false)
 
 	Of "restore", which does what *dhetcd restore* does (polkit: *org.dhetcd1.restore*):
 
 	*from-snapshot* (s): a job of this host or, for root, the absolute path of a backup++
 *job* (s): the stuck job that ends with the restore++
-*others-are-off* (b, false)
+*others-are-off*, *without-authentication*, *force* (b, false)++
+*leave-out* (s)
+
+	Of "prune-data" (polkit: *org.dhetcd1.restore*):
+
+	*of-job* (s)
 
 	Of "backup":
 
@@ -68,6 +73,7 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	Of "rescue":
 
 	*yes-i-lose-quorum* (b, false): without it the job ends as "refused", and its lines in the journal are the plan++
+*compact*, *without-authentication* (b, false)++
 *job* (s): the stuck job that has locked this host and ends with the rescue++
 *from-snapshot* (s): a job of this host, or the absolute path of a snapshot of etcd
 
@@ -81,7 +87,7 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	that can write nothing. polkit: *org.dhetcd1.inspect*
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
-	Returns what *StartJob* would do with the same arguments, for "add", "remove", "replace", "restore", "defrag" and "renew":
+	Returns what *StartJob* would do with the same arguments, for "add", "remove", "replace", "restore", "defrag", "prune-data" and "renew":
 	*cluster* as above, *nodes*, *refused*, *cause* (or null) and *hazards*; unless the job would be refused, also *steps*,
 	*seconds*, *outage_seconds* and *members_after*. Nothing is changed on any host. polkit: *org.dhetcd1.inspect*
 
@@ -199,7 +205,7 @@ others need *org.dhetcd1.host-manage*. *Lock*, *Unlock* and *TakeLock* say which
 host's client folders and peers, and reads which nodes its package and _cluster.cnf_ name.
 With _after\_undo_, *Describe* and *Survey* take the files as the undo of a job would leave them. *Settings* gives this
 member's shared settings of _config.yaml_, with the files that they name. *Deliver*, *Snapshot*,
-*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *ManageUnit* and *Undo* do
+*Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*, *Renew*, *Restore*, *TryMember*, *PruneData*, *ManageUnit* and *Undo* do
 the steps of the job that has locked this host. *Standby*, which a worker of dhetcd 1.1 sends, does nothing. *SetTimer* makes a schedule, and is refused to *dhetcd-ssh*.
 
 *DeliverBackup* receives a backup for a restore, in parts of 2 MiB. Such a method has an array of bytes after its request, and

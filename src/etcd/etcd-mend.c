@@ -86,7 +86,8 @@ int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_
                         return r;
         }
 
-        /* The alarm CORRUPT would have forbidden the compaction. While the database shrinks, a client may raise NOSPACE again. */
+        /* The alarm CORRUPT would have forbidden the compaction. While the database shrinks, a client may raise NOSPACE
+         * again. */
         if (shrink) {
                 r = shrink_database(c, endpoint, timeout, reterr);
                 if (r < 0)

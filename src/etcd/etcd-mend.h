@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Makes data that comes from a backup or from a lost cluster fit to serve. The member must be its cluster's only one. */
+/* Makes data that comes from a backup or from a lost cluster fit to serve. The member must be its cluster's only
+ * one. */
 
 #include "etcd-client.h"
 
@@ -15,5 +16,6 @@ static inline bool fits_quota(uint64_t size, uint64_t quota) {
         return size <= quota - quota / 20;
 }
 
-/* Clears all alarms. With `shrink`, also discards the history of all keys, and defragments the database. Returns 1 if there were alarms, else 0; -EDQUOT if the database is still full. */
+/* Clears all alarms. With `shrink`, also discards the history of all keys, and defragments the database. Returns 1 if
+ * there were alarms, else 0; -EDQUOT if the database is still full. */
 int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, char **reterr) _must_check_;

@@ -19,7 +19,8 @@ DECLARE_RECORD_PART(ClientLogin, client_login);
 /* Looks a folder up in { FOLDER: ClientLogin }. The result borrows from it, and is empty unless it has both parts. */
 ClientLogin client_login_of(const json_t *folders, const char *folder);
 
-/* For a restore: the throwaway etcd makes the data fit to serve, so that no member ever has it otherwise. Alarms are always cleared. */
+/* For a restore: the throwaway etcd makes the data fit to serve, so that no member ever has it otherwise. Alarms are
+ * always cleared. */
 typedef struct Mending {
         bool enables_auth, shrinks;
         const char *path; /* where the data is saved if it has changed; NULL: nowhere */

@@ -74,10 +74,14 @@ static int become_etcd(const TrialInput *input, char **reterr) {
         return 0;
 }
 
+static const char *installed_etcd(void) {
+        return access("/usr/local/bin/etcd", X_OK) >= 0 ? "/usr/local/bin/etcd" : "/usr/bin/etcd";
+}
+
 /* Returns only after a failure. The standard input has root's password, so etcd does not inherit it. */
 static int exec_etcd(const TrialInput *input, int log, char **reterr) {
         _cleanup_close_ int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-        const char *program = input->program ?: "etcd";
+        const char *program = input->program ?: installed_etcd();
         int r;
 
         if (null < 0 || dup2(null, STDIN_FILENO) < 0 || dup2(log, STDOUT_FILENO) < 0 || dup2(log, STDERR_FILENO) < 0 ||
@@ -101,7 +105,7 @@ static int exec_etcd(const TrialInput *input, int log, char **reterr) {
         if (unsetenv("ETCD_CONFIG_FILE") < 0 || setenv("NOTIFY_SOCKET", "@" NOTIFY_NAME, 1) < 0)
                 return -errno;
 
-        execlp(program, program, "--config-file", CONFIG_PATH, NULL);
+        execv(program, (char *const[]){ (char *) program, (char *) "--config-file", (char *) CONFIG_PATH, NULL });
         return fail(reterr, -errno, "%s cannot be run: %s", program, strerror(errno));
 }
 

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""How long a cluster is down for a restore: with dhetcd, and with restore-by-hand."""
+"""How long a restore takes, and how long the cluster is down for it: with dhetcd, and with restore-by-hand."""
 
 import json
 import pathlib
+import time
 import typing
 
 from dhlab import Lab
@@ -14,13 +15,15 @@ KEY = pathlib.Path("/etc/dhetcd/ssh/id_ed25519")
 TIMEOUT = 1800
 
 
-def longest_gap(lab: Lab, argv: list[str]) -> float:
-    """Seconds for which the command keeps a client from writing. Writes are lost, as they are meant to be."""
+def timed(lab: Lab, argv: list[str]) -> dict[str, float]:
+    """The command's seconds, and those for which no client can write. Writes are lost, as they are meant to be."""
     with Writer(lab, rate=20) as writer:
+        began = time.monotonic()
         lab.exec("dh1", argv, timeout=TIMEOUT)
+        wall = time.monotonic() - began
         written = writer.stats()["writes"]
         wait_until("the client writes again", lambda: writer.stats()["writes"] > written, 60)
-        return writer.stats()["longest_gap"]
+        return {"wall": wall, "gap": writer.stats()["longest_gap"]}
 
 
 def remove_old_data(lab: Lab) -> None:
@@ -31,7 +34,7 @@ def remove_old_data(lab: Lab) -> None:
 
 
 def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) -> dict[str, typing.Any]:
-    """The gaps of each way, and what the worker needed."""
+    """The times of each way, and what the worker needed."""
     lab.write("dh1", f"/root/.ssh/{KEY.name}", lab.read("dh1", str(KEY)), 0o600)
     lab.write("dh1", f"/root/{SCRIPT.name}", SCRIPT.read_text(), 0o755)
     job = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup"], timeout=TIMEOUT).stdout)["job"]
@@ -39,10 +42,12 @@ def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) ->
 
     ways = {"by-hand": [f"/root/{SCRIPT.name}", "/root/snapshot", *(host.address for host in lab.hosts)],
             "dhetcd": ["dhetcd", "restore", "--yes", "/root/snapshot"]}
-    found: dict[str, list[float]] = {way: [] for way in ways}
+    found: dict[str, list[dict[str, float]]] = {way: [] for way in ways}
     with usage(lab) as used:
         for number in range(rounds):
             for way in sorted(ways, reverse=number % 2 == 0):
-                found[way].append(longest_gap(lab, ways[way]))
+                found[way].append(timed(lab, ways[way]))
                 remove_old_data(lab)
-    return {**found, "worker": used.found.get("dhetcd-worker", {})}
+    jobs = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "list"]).stdout)
+    last = max(jobs, key=lambda one: one["queued_usec"])["job"]
+    return {**found, "usage": used.found, "shown": lab.exec("dh1", ["dhetcd", "show", last]).stdout}

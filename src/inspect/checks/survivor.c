@@ -168,7 +168,8 @@ static uint64_t bytes_of(int64_t fact) {
 static uint64_t bytes_in_state(const Examiner *e, const ViewHost *h) {
         bool saves = h->this_host && e->view->cluster.source == LIST_OF_QUORUM && !h->facts.backup_directory.path;
 
-        /* A trial has its copy there too. That of a backup replaces the backup; a rescue's is gone before the real one is made. */
+        /* A trial has its copy there too. That of a backup replaces the backup; a rescue's is gone before the real one
+         * is made. */
         if (!e->view->job.from_backup)
                 return h->facts.state_with_data ? 0 : bytes_of(h->facts.data_directory.used_bytes) + WAL_MARGIN;
         return e->view->job.backup_bytes + WAL_MARGIN + (saves ? view_db_size(e->view) : 0);

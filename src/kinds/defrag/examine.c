@@ -60,7 +60,8 @@ static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
         return size >= used + GAIN_MIN && size - used >= size / 10;
 }
 
-/* The new database lies beside the old one, while etcd is stopped. Nobody knows its size before a compaction; if it does not fit then, the member keeps the old one. */
+/* The new database lies beside the old one, while etcd is stopped. Nobody knows its size before a compaction; if it
+ * does not fit then, the member keeps the old one. */
 static int check_room(const Work *w, const Host *h, const ViewMember *m, char **reterr) {
         uint64_t needed = ROOM_MARGIN + (OPTIONS(w, defrag_options).compact ? 0 : m->status.db_size_in_use);
         int64_t free_bytes = h->facts.data_directory.free_bytes;

@@ -99,7 +99,7 @@ static bool names_the_roster(const Work *w, const HostFacts *facts) {
                 return false;
 
         for (size_t i = 0; i < entries->n; i++)
-                FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                FOREACH_HOST (h, w, HOSTS_ALL)
                         found += streq(h->peer_url, entries->items[i].peer_url);
         return found == entries->n && found == work_members(w);
 }

@@ -67,6 +67,8 @@ class Cell:
         if self.kind == "rescue":
             for host in self.scene.members[1:]:
                 host.cut_power()
+        for host in self.running():
+            host.exec(["ip", "neighbour", "flush", "all"])
         return "dhetcd " + KINDS[self.kind].format(backup=backup, old=self.scene.odd.address,
                                                    new=self.lab.hosts[-1].address)
 

@@ -34,6 +34,8 @@ class Stage(Lab):
                 copy(host.dir / "saved", host.upper)
                 host.start()
                 host.wait_booted()
+                # Each attempt to reach a host that is off would take three seconds.
+                host.exec("ip ntable change name arp_cache dev host0 retrans 50".split())
 
         self.all(Host.cut_power)
         self.proven_logins.clear()

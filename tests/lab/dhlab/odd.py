@@ -147,8 +147,9 @@ def nospace(s: Scene) -> None:
     def is_full() -> bool:
         try:
             client.put("/history", os.urandom(50_000), 20)
-        except OSError as e:
-            return "space exceeded" in str(e)
+        except OSError:
+            client.close()
+            return "NOSPACE" in s.etcdctl("alarm", "list")
         return False
 
     wait_until("the database is full", is_full, 120, every=0.001)

@@ -30,6 +30,7 @@ KINDS = {
     "defrag": Kind("defrag --yes --force", "defrag.applied", prove="has_restarted_all"),
     "grow": Kind(f"grow {INSTALLER} {{new}}", "promote.before-intent", prepare="write_cnf"),
     "install": Kind(f"install {INSTALLER}", "install.applied", "failed", prepare="write_cnf"),
+    "prune-data": Kind("prune-data --yes", "prune-decide.applied", prepare="set_data_aside", prove="has_pruned"),
     "rehearse": Kind("rehearse {new}", "gate.applied", prepare="expect_same_members", prove="is_as_before"),
     "remove": Kind("remove --yes {old}", "remove-member.before-intent"),
     "renew": Kind("renew --yes", "renew-gate.before-intent", prove="has_new_certificates"),
@@ -129,6 +130,9 @@ class KindCase(LabCase):
     def expect_backup(self):
         self.value_after = "in the backup"
 
+    def set_data_aside(self):
+        self.lab.exec("dh2", ["mkdir", "/var/lib/etcd/dh/old.dhetcd-0badcafe.rescue-data"])
+
     def write_cnf(self):
         nodes = [self.lab.host(voter) for voter in self.voters()]
         self.lab.write("dh1", "/opt/deephaven/installer/cluster.cnf", cluster_cnf(nodes))
@@ -155,6 +159,9 @@ class KindCase(LabCase):
     def is_as_before(self):
         self.assert_voters(len(self.list_before))
         self.assert_unchanged(self.before, self.list_before)
+
+    def has_pruned(self):
+        self.assertEqual([path for h in self.lab.hosts for path in h.path("/var/lib/etcd/dh").glob("*.dhetcd-*")], [])
 
     def has_saved(self):
         backup = self.shown["backup"]

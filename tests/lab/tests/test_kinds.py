@@ -31,7 +31,7 @@ class KindsThatShrink(BothEnds):
 
 
 class KindsThatMaintain(BothEnds):
-    seconds, kinds = 25, ("backup", "verify-backup", "repair", "defrag", "renew", "restore")
+    seconds, kinds = 22, ("backup", "verify-backup", "repair", "defrag", "renew", "restore", "prune-data")
     lab_options = {"hosts": 3, "members": 3, **BUILD}
 
 

@@ -91,14 +91,17 @@ class RenewThree(Renewing, LabCase):
         folder = f"{CLIENTS}/acl-ro"
         names = f"subjectAltName=IP:{address(2)},DNS:etcd.deephaven.test,DNS:dh2\n"
         self.lab.write("dh1", "/root/names", names)
+        kept = self.lab.read("dh2", f"{SSL}/server.crt")
+        self.addCleanup(self.lab.exec, "dh2", ["tee", f"{SSL}/server.crt"], input=kept)
         self.reissue("dh2", "server", ["-days", "900", "-extfile", "/root/names"])
         self.lab.exec("dh3", ["sh", "-ec", f"cp -a {folder} /root/kept; rm {folder}/authority; "
                               f"sed -i 's/{address(2)}/dh2/' {folder}/endpoints"])
         self.addCleanup(self.lab.exec, "dh3", ["sh", "-ec", f"cp -a /root/kept/. {folder}"])
 
         before, list_before = states(self.lab), members(self.lab)
+        self.assertRegex(self.renew(expect=REFUSED)[0], r"server.crt \(DNS:dh2\).*: dhetcd renew --drop-names")
         with self.lab.writer() as writer:
-            said, _ = self.renew(expect=ROLLED_BACK)
+            said, _ = self.renew("--drop-names", expect=ROLLED_BACK)
         writer.check()
         self.assertRegex(said, "renew-members: .*client folder acl-ro")
         self.assert_unchanged(before, list_before)
@@ -113,7 +116,7 @@ class RenewThree(Renewing, LabCase):
         before, list_before = states(self.lab), members(self.lab)
         said, job = self.renew(expect=REFUSED)
         self.assertEqual(job["state"], "refused")
-        self.assertIn("was not issued by config_generator.sh: the issuer is '/O=Company/CN=etcd'", said)
+        self.assertIn("the issuer of its client certificate is '/O=Company/CN=etcd'", said)
         self.assert_unchanged(before, list_before)
 
     def test_4_dead_member(self):

@@ -9,6 +9,7 @@ from support import SUCCEEDED, CONF, FAILPOINTS, REFUSED, ROLLED_BACK, STUCK, At
 
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 YES = "--yes-i-lose-quorum"
+PASSES_TRIAL = f'#!/bin/sh\n[ "$2" = {CONFIG} ] || exec /usr/bin/etcd.away "$@"\n'
 
 
 class RescueCase(LabCase):
@@ -231,7 +232,7 @@ class Rescue(RescueCase):
         """Whether etcd was ready before the power cut nobody knows after it: what it acknowledged is kept."""
         self.lose_dh2()
         self.lab.exec("dh1", ["mv", "/usr/bin/etcd", "/usr/bin/etcd.away"])
-        self.lab.write("dh1", "/usr/bin/etcd", "#!/bin/sh\n[ -e /run/slow ] && exec sleep 60\nexit 1\n", 0o755)
+        self.lab.write("dh1", "/usr/bin/etcd", PASSES_TRIAL + "[ -e /run/slow ] && exec sleep 60\nexit 1\n", 0o755)
         self.lab.write("dh1", "/run/slow", "")  # gone with this boot
         try:
             self.assertEqual(self.dhetcd("--no-block", "rescue", YES).returncode, 0)
@@ -380,7 +381,7 @@ class RescueTooLate(RescueCase):
     def test_2_power_cut_in_the_start(self):
         """Of the whole site; whether etcd was ready here nobody knows."""
         self.lab.exec("dh1", ["mv", "/usr/bin/etcd", "/usr/bin/etcd.away"])
-        self.lab.write("dh1", "/usr/bin/etcd", "#!/bin/sh\nexec sleep 60\n", 0o755)
+        self.lab.write("dh1", "/usr/bin/etcd", PASSES_TRIAL + "exec sleep 60\n", 0o755)
         try:
             job = self.rescue_until(lambda job: '"boot"' in self.lab.read(
                 "dh1", f"/var/lib/dhetcd/jobs/{job}/log.jsonl") and self.lab.exec(
