@@ -214,7 +214,10 @@ before the job. The peer port must accept the member's own certificate. *--force
 A failure ends the job before its point of no return, and quotes etcd. The whole log of a failed start is in the journal of
 _dhetcd-trial-\*_ on that host. *defrag* and *renew* also try the start alone, before they stop a member.
 
-A trial does not cover the network between the hosts, a wrapper around etcd, or other settings of the unit.
+A trial does not cover the network between the hosts, a wrapper around etcd, or other settings of the unit. If a step of these four verbs
+still fails after the point of no return, it is retried for _BudgetSec=_. If a quorum serves by then, the job goes on without that
+member, ends as *failed*, names it, and unlocks; the member's host catches up as *dhetcd-history*(7) says. A rollback does the same for
+a host that does not answer.
 
 # DEFRAGMENTING
 

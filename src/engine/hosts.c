@@ -178,6 +178,7 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
                         h->reach = !h->this_host && host_is_unreachable(t->r) ? REACH_SILENT : REACH_ANSWERS;
                 if (h->reach == REACH_SILENT && h->role == ROLE_LEFT) /* what has left the cluster holds up no job */
                         t->r = lost_host_leave_out(w, h, why, NULL);
+                h->failed = h->failed || t->r < 0;
                 result = fail_also(reterr, result, t->r, why);
                 free(t->why);
         }

@@ -54,6 +54,7 @@ engine_sources = files(
   'recover/takeover-follow.c',
   'recover/takeover.c',
   'recover/undo-job.c',
+  'recover/way-out.c',
   'steps/backup.c',
   'steps/choose-hosts.c',
   'steps/examine.c',

@@ -50,6 +50,7 @@ typedef struct EngineNotes {
         const char *failed_checks;             /* what the verification has found after the job */
         const char *failed_checks_of_rollback; /* the same after "dhetcd rollback" */
         const json_t *relayed; /* { ADDRESS: [UNIT] }: the scripts whose output this host's journal has */
+        const char *given_up;  /* what recover/way-out.h has given up, and the next command */
         bool trial_failed;
         char *const *lost;        /* the addresses of the hosts that the job goes on without */
         const char *current_boot; /* recover/overtaken.h */

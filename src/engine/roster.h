@@ -38,6 +38,8 @@ typedef struct Host {
         HostHold hold;
         bool diverged;                /* its member's data differs from that of the majority */
         bool member_down;             /* its member gave no answer, and the job does not ask it again */
+        bool failed;                  /* a call has failed in this attempt of the step */
+        bool given_up;                /* by recover/way-out.h, which does that once */
         bool spared;                  /* the job restarts members, but not this one */
         char digest[DIGEST_HEX_SIZE]; /* of its newest snapshot */
         HostFacts facts;              /* as the newest call of Describe found them */

@@ -6,6 +6,7 @@
 #include "engine/cluster/quorum.h"
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
+#include "engine/recover/way-out.h"
 #include "engine/steps/verify.h"
 #include "hosts.h"
 #include "left-to-do.h"
@@ -15,6 +16,9 @@
 
 static void set_current_step(void *world, const Step *step, unsigned index, unsigned count) {
         Work *w = world;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                h->failed = false;
 
         w->step = step;
         w->reporter.step_index = index;
@@ -186,6 +190,7 @@ const TxnOps work_ops = {
         .pause = pause_before_retry,
         .going_down = going_down,
         .advice = advice,
+        .way_out = way_out_find,
         .give_up = lost_host_give_up,
         .missing = missing,
         .may_begin = may_begin,

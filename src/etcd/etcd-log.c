@@ -81,11 +81,16 @@ char *etcd_log_failure(char *const *lines) {
         return found ? words_of(found) : NULL;
 }
 
+/* A client has hung up, or has refused the server's certificate. */
+static bool is_clients_doing(const char *line) {
+        return strstr(line, "\"EOF\"") || strstr(line, "bad record MAC") || strstr(line, "remote error");
+}
+
 char *etcd_log_rejection(char *const *lines) {
         const char *found = NULL;
 
         STRV_FOREACH (line, lines)
-                if (strstr(*line, "rejected connection") && !strstr(*line, "\"EOF\""))
+                if (strstr(*line, "rejected connection") && !is_clients_doing(*line))
                         found = *line;
 
         return found ? words_of(found) : NULL;

@@ -36,8 +36,9 @@ typedef struct Step {
         bool each_node; /* done for one node of the job after the other: plan_expand() makes a step of each */
         unsigned node;  /* which one this is for, from 1; 0: the job */
 
-        bool locks_all;          /* it locks the other hosts, which know nothing of the job before it */
-        bool refuses;            /* failing here means that nothing was asked of any host: refused, not rolled back */
+        bool locks_all;   /* it locks the other hosts, which know nothing of the job before it */
+        bool refuses;     /* failing here means that nothing was asked of any host: refused, not rolled back */
+        bool dispensable; /* if it keeps failing after the point of no return, the later steps are safe without it */
         bool point_of_no_return; /* once done, what follows is tried again, not undone. Of a step for each node: the
                                   * last one */
 

@@ -105,8 +105,12 @@ static int wait_for_retry(Txn *t, char **reterr) {
         return 0;
 }
 
-static bool gives_up(const Txn *t) {
-        return t->ops->give_up && t->ops->give_up(t->world);
+static TxnWayOut find_way_out(const Txn *t, const char *why) {
+        if (t->ops->give_up && t->ops->give_up(t->world))
+                return TXN_TRY_AGAIN;
+        if (!t->ops->way_out)
+                return TXN_NO_WAY_OUT;
+        return t->ops->way_out(t->world, why);
 }
 
 /* ---- forward ---- */
@@ -171,6 +175,18 @@ static int finish_step(Txn *t, size_t i, char **reterr) {
         return 0;
 }
 
+static int record_skipped(Txn *t, size_t i, const char *why, char **reterr) {
+        int r;
+
+        r = record(t, "skipped", i, 0, why, reterr);
+        if (r < 0)
+                return r;
+
+        t->progress[i] = STEP_SKIPPED;
+        report_phase(t, TXN_PHASE_SKIPPED, i, 0, why, false);
+        return 0;
+}
+
 static int run_step(Txn *t, size_t i, char **reterr) {
         const Step *s = enter_step(t, i);
         _cleanup_free_ char *text = NULL;
@@ -183,14 +199,8 @@ static int run_step(Txn *t, size_t i, char **reterr) {
         }
         if (r < 0)
                 return fail(reterr, r, "%s", error_text(text, r));
-        if (r == 0) {
-                r = record(t, "skipped", i, 0, text, reterr);
-                if (r < 0)
-                        return r;
-                t->progress[i] = STEP_SKIPPED;
-                report_phase(t, TXN_PHASE_SKIPPED, i, 0, text, false);
-                return 0;
-        }
+        if (r == 0)
+                return record_skipped(t, i, text, reterr);
 
         r = apply_step(t, i, reterr);
         return r < 0 ? r : finish_step(t, i, reterr);
@@ -248,7 +258,7 @@ static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
                 if (!again)
                         (void) (record(t, "undo-failed", t->at, r, error_text(failure, r), NULL) < 0);
                 report_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, error_text(failure, r), again);
-                if (r != -ESTALE && now_boot() >= deadline && gives_up(t))
+                if (r != -ESTALE && now_boot() >= deadline && find_way_out(t, error_text(failure, r)) == TXN_TRY_AGAIN)
                         continue;
                 if (r == -ESTALE || now_boot() >= deadline) {
                         text = format("%s; the rollback is incomplete: %s", why, error_text(failure, r));
@@ -302,10 +312,16 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **r
                 report_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, *reported));
                 free(*reported);
                 *reported = TAKE_PTR(text);
-                if (now_boot() >= deadline && gives_up(t))
-                        continue;
-                if (now_boot() >= deadline)
+                if (now_boot() >= deadline) {
+                        TxnWayOut way = find_way_out(t, error_text(why, r));
+
+                        if (way == TXN_TRY_AGAIN)
+                                continue;
+                        if (way == TXN_SKIP_STEP)
+                                return record_skipped(t, i, "it keeps failing", reterr);
                         return txn_end(t, TXN_STUCK, *reported, reterr);
+                }
+
                 r = wait_for_retry(t, reterr);
                 if (r < 0)
                         return r;

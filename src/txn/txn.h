@@ -37,6 +37,12 @@ typedef struct TxnReport {
         uint64_t since, until; /* CLOCK_BOOTTIME: where it is tried again, from when to when */
 } TxnReport;
 
+typedef enum TxnWayOut {
+        TXN_NO_WAY_OUT,
+        TXN_TRY_AGAIN,
+        TXN_SKIP_STEP, /* only a dispensable one */
+} TxnWayOut;
+
 typedef struct TxnOps {
         /* Before any function of a step is called: which one they are about from now on. Index from 1. May be NULL. */
         void (*enter)(void *world, const Step *step, unsigned index, unsigned count);
@@ -62,6 +68,9 @@ typedef struct TxnOps {
         /* Called when retries have run out. Returns true if something was given up, so that another try is worthwhile;
          * otherwise the transaction is stuck. May be NULL. */
         bool (*give_up)(void *world);
+        /* Called after that, with the last failure: whether the transaction rather ends as failed than is stuck. May be
+ * NULL. */
+        TxnWayOut (*way_out)(void *world, const char *why);
         /* Returns a sentence on what a completed or rolled-back transaction has not achieved, which makes it failed, or
          * NULL. Caller frees. May be NULL. */
         char *(*missing)(void *world);

@@ -144,6 +144,8 @@ int verify_rollback(Work *w, char **reterr) {
 char *verify_failure(const Work *w) {
         const EngineNotes notes = NOTES(w, engine_notes);
 
+        if (notes.given_up)
+                return strdup(notes.given_up);
         if (notes.failed_checks_of_rollback)
                 return format("a check now fails: %s", notes.failed_checks_of_rollback);
         if (!notes.failed_checks || txn_is_back(w->transaction))

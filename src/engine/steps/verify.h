@@ -21,5 +21,5 @@ int verify_apply(void *world, char **reterr) _must_check_;
 /* The same once a finished job is undone on its hosts. Nothing that it finds holds up the rollback. */
 int verify_rollback(Work *w, char **reterr) _must_check_;
 
-/* Returns a sentence on the findings that have lasted; NULL if there are none. Caller frees. */
+/* Returns a sentence on the findings that have lasted, or on what the job has given up; else NULL. Caller frees. */
 char *verify_failure(const Work *w);

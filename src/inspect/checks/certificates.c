@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "inspect/certificate-dates.h"
+#include "inspect/start-failure.h"
 #include "subjects.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
@@ -69,6 +70,10 @@ static void examine_clients(Dates *d) {
 static void examine(Examiner *e, const ViewHost *h, bool invalid) {
         bool is_doctor = e->moment == MOMENT_DOCTOR;
         Dates dates = { e, h, invalid };
+
+        /* That member has to be replaced, which gives it new certificates. */
+        if (is_doctor && e->view->cluster.source == LIST_OF_QUORUM && host_data_is_damaged(&h->facts))
+                return;
 
         if (is_doctor || e->moment == MOMENT_RESCUE || h->role == ROLE_MEMBER || h->role == ROLE_LEAVING)
                 member_each_certificate(&h->facts, examine_certificate, &dates);

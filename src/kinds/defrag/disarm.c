@@ -123,6 +123,7 @@ static void disarm_foresee(void *world, StepForecast *f) {
 
 const Step step_disarm = {
         .name = "disarm",
+        .dispensable = true,
         .title = "Clearing the alarm NOSPACE",
         .asks = CHANGES_MEMBERS,
         .foresee = disarm_foresee,

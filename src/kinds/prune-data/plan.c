@@ -125,7 +125,8 @@ static const Step *const steps[] = {
         STEP_LOCK(.name = "lock"),
         &(const Step){ .name = "prune-decide", .title = "Recording that it is deleted", .point_of_no_return = true,
                        .happened = happened_only_if_logged },
-        &(const Step){ .name = "prune", .title = "Deleting it", .asks = CHANGES_ALL, .apply = prune_apply },
+        &(const Step){ .name = "prune", .title = "Deleting it", .asks = CHANGES_ALL, .dispensable = true,
+                       .apply = prune_apply },
         &step_unlock,
 };
 /* clang-format on */
@@ -139,4 +140,9 @@ static const Examination examination = {
         .judge = ignore_cluster,
 };
 
-const Plan plan_prune_data = { PLAN_STEPS(steps), .examination = &examination, .decides_without_etcd = true };
+const Plan plan_prune_data = {
+        PLAN_STEPS(steps),
+        .ends_with_quorum = true,
+        .examination = &examination,
+        .decides_without_etcd = true,
+};

@@ -24,6 +24,7 @@ static const Step *const steps[] = {
 
 const Plan plan_renew = {
         PLAN_STEPS(steps),
+        .ends_with_quorum = true,
         .examination = &renew_examination,
         .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
         .describe_entry = first_phase_describe,

@@ -121,6 +121,7 @@ static void restart_foresee(void *world, StepForecast *f) {
 
 const Step step_renew_restart = {
         .name = "renew-restart",
+        .dispensable = true,
         .title = "Restarting all members together",
         .asks = CHANGES_MEMBERS,
         .foresee = restart_foresee,

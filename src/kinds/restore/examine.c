@@ -15,6 +15,7 @@
 #include "engine/judge.h"
 #include "engine/recover/left-out.h"
 #include "engine/recover/lost-host.h"
+#include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
 #include "restore.h"
 
@@ -181,6 +182,26 @@ static int leave_named_out(Work *w, View *v, char **reterr) {
         return 0;
 }
 
+/* While the others have a quorum, a renewal leaves a member without usable data out. */
+static int check_renewable(const Work *w, const View *v, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_free_ char *command = NULL;
+
+                if (v->cluster.source != LIST_OF_QUORUM || h->this_host || host_has_usable_data(&h->facts) ||
+                    !member_has_expired(&h->facts, 0))
+                        continue;
+
+                command = restore_command_without(w, h);
+                if (!command)
+                        return -ENOMEM;
+                return fail(reterr, -EKEYEXPIRED,
+                            "%s has an expired certificate, and no usable data. To restore without this member: %s",
+                            h->address, command);
+        }
+
+        return 0;
+}
+
 /* The trial decides, but a plan has none. */
 static void warn_of_failed_members(Work *w) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -318,6 +339,10 @@ static int examine_hosts(Work *w, Examined *x, char **reterr) {
                 return fail(reterr, -EHOSTUNREACH, "no member can take part in the restore");
         warn_of_unknown_members(w, v);
         warn_of_failed_members(w);
+
+        r = check_renewable(w, v, reterr);
+        if (r < 0)
+                return r;
 
         r = check_locks(w, reterr);
         if (r < 0)

@@ -150,6 +150,7 @@ static int restore_start_apply(void *world, char **reterr) {
 
 const Step step_restore_start = {
         .name = "restore-start",
+        .dispensable = true,
         .title = "Starting every member on the restored data",
         .asks = CHANGES_MEMBERS,
         .apply = restore_start_apply,

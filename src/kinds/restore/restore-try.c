@@ -12,6 +12,13 @@
 #include "engine/notes.h"
 #include "restore.h"
 
+char *restore_command_without(const Work *w, const Host *h) {
+        const char *earlier = OPTIONS(w, restore_options).leave_out;
+        _cleanup_free_ char *option = format("leave-out=%s%s%s", earlier ?: "", earlier ? "," : "", h->address);
+
+        return option ? request_command(w->request, option) : NULL;
+}
+
 static char *advise_quota(const Work *w, const Host *h) {
         return format("Raise the quota; run on %s: sed -i -e '$a quota-backend-bytes: %" PRIu64
                       "' -e '/^quota-backend-bytes:/d' %s",
@@ -19,8 +26,7 @@ static char *advise_quota(const Work *w, const Host *h) {
 }
 
 static char *advise(const Work *w, const Host *h, TrialFault fault) {
-        const char *earlier = OPTIONS(w, restore_options).leave_out;
-        _cleanup_free_ char *option = NULL, *command = NULL;
+        _cleanup_free_ char *command = NULL;
 
         if (fault == TRIAL_FULL)
                 return advise_quota(w, h);
@@ -31,8 +37,7 @@ static char *advise(const Work *w, const Host *h, TrialFault fault) {
         if (h->this_host)
                 return NULL;
 
-        option = format("leave-out=%s%s%s", earlier ?: "", earlier ? "," : "", h->address);
-        command = option ? request_command(w->request, option) : NULL;
+        command = restore_command_without(w, h);
         return command ? format("To restore without this member: %s", command) : NULL;
 }
 

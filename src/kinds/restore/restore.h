@@ -84,6 +84,8 @@ void restore_say(Work *w, const char *format, ...) _printf_(2, 3);
 
 /* ---- restore-try.c ---- */
 
+/* Returns the command for the same restore without one more member. Caller frees. */
+char *restore_command_without(const Work *w, const Host *h);
 /* Returns the trial of the data that a step has staged. */
 Trial restore_trial(const Work *w, const char *staged_by);
 

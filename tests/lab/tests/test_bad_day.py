@@ -5,7 +5,7 @@ import json
 import os
 import unittest
 
-from support import FOUND, REFUSED, address
+from support import CONF, FOUND, REFUSED, address
 from test_restore import KEY, RestoreCase
 from dhlab import etcd, odd
 from dhlab.client import Client
@@ -132,10 +132,28 @@ class OneMember(BadDayCase):
 
 
 class BrokenMember(BadDayCase):
-    seconds = 50
+    seconds = 70
     lab_options = {**LAB, "hosts": 3, "members": 3}
 
-    def test_left_out(self):
+    def test_1_unit_does_not_start(self):
+        """No trial sees that. The job fails on another member, then on its own, and leaves nothing locked."""
+        backup, drop_in = self.backup(), "/etc/systemd/system/dh-etcd.service.d/broken.conf"
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n")
+        self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
+        for host in (self.lab.host("dh3"), self.lab.host("dh1")):
+            self.lab.etcdctl("dh2", "del", KEY)
+            host.write(drop_in, "[Service]\nExecStartPre=/bin/false\nRestart=no\n")
+            self.restore(backup, expect=1)
+            job = self.newest_job()
+            self.assertEqual(job["state"], "failed")
+            self.assertIn(f"{host.address}: start failed", job["text"])
+            self.assertTrue(self.value(KEY, "dh2"))
+            self.wait("no host is locked",
+                      lambda: not any(h.path("/var/lib/dhetcd/host/lock.json").exists() for h in self.lab.hosts))
+            self.sh(f"rm {drop_in}; systemctl daemon-reload; systemctl reset-failed; systemctl start dh-etcd", host)
+            self.assert_restored(3)
+
+    def test_2_left_out(self):
         backup, option = self.backup(), f"--leave-out={address(3)}"
         self.assertIn("while its etcd runs", self.restore(option, backup, expect=REFUSED))
         self.scene.fail_to_start(f"echo broken >{odd.SSL}/peer.key")

@@ -255,15 +255,16 @@ class Rescue(RescueCase):
         self.assert_nothing_left()
 
     def test_7_ready_and_then_stopped(self):
-        """dhetcd's own password is wrong, others write, etcd is stopped: what they wrote is kept."""
+        """dhetcd's own password goes wrong after the trial, others write, etcd is stopped: what they wrote is kept."""
         self.lose_dh2()
         password = "/etc/sysconfig/deephaven/etcd/client/root/password"
         right = self.lab.read("dh1", password)
         self.lab.write("dh1", CONF, "[job]\nStepTimeoutSec=15\n[recover]\nBudgetSec=5\nRetryBudgetSec=5\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
-        self.lab.write("dh1", password, "wrong\n", 0o600)
+        event = At(self, "run.rescue-try.applied", lambda: self.lab.write("dh1", password, "wrong\n", 0o600))
         try:
             self.assertIn("the job has passed its point of no return", self.rescue(YES, expect=STUCK))
+            event.done()
             job = self.newest_job()["job"]
             self.lab.etcdctl("dh1", "put", "/while", "it was stuck", password=right.strip())
             asked = ["systemctl", "show", "--value", "-p", "InvocationID", "dh-etcd"]

@@ -216,10 +216,11 @@ class StuckRestore(RestoreCase):
     lab_options = {"hosts": 4, "members": 4, "switches": {"ca": "same"}}
 
     def test_a_member_returns_meanwhile(self):
-        """Two restored members serve, and the third does not start. The member that was left out is stopped."""
+        """Two of three restored members do not start, so no quorum serves. The member that was left out is stopped."""
         backup = self.backup()
         self.lab.cut_power("dh4")
-        with failing(self.lab, "dh3", "*-restore-start-*"):
+        with failing(self.lab, "dh2", "*-restore-start-*"), failing(self.lab, "dh3", "*-restore-start-*"):
+            self.lab.exec("dh1", ["tee", "--append", CONF], input="[job]\nStepTimeoutSec=15\n")
             self.restore(backup, expect=STUCK)
             job = self.newest_job()["job"]
             self.lab.boot("dh4", wait=False)

@@ -28,7 +28,7 @@ def failing(lab, host, pattern):
     lab.exec("dh1", ["systemctl", "daemon-reload"])
     lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n")
     yield
-    lab.exec("dh1", ["rm", CONF])
+    lab.exec("dh1", ["rm", "-f", CONF])
     lab.exec(host, ["rm", FAILING])
     lab.exec(host, ["systemctl", "daemon-reload"])
 

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "way-out.h"
+
+#include "basic/string-util.h"
+#include "engine/notes.h"
+#include "engine/work.h"
+#include "lost-host.h"
+
+/* The metrics need no login. A restored member has another ID than the roster has. */
+static bool has_leader(Work *w, const Host *h) {
+        _cleanup_free_ char *endpoint = h->client_url ? strndup(h->client_url, strcspn(h->client_url, "#")) : NULL;
+
+        return endpoint && w->etcd && etcd_has_leader_metric(w->etcd, endpoint, LIVENESS_TIMEOUT, NULL) > 0;
+}
+
+static bool lacks_quorum(Work *w) {
+        size_t voters = 0, serving = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                if (h->number == 0 || host_leaves(h))
+                        continue;
+
+                voters++;
+                serving += has_leader(w, h);
+        }
+
+        return voters > 0 && serving <= voters / 2;
+}
+
+/* A host that answers and cannot be rolled back is tried again by the timer: it could not do that by itself either. */
+static Host *find_obstacle(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                if (h->this_host || h->given_up)
+                        continue;
+                if (h->reach == REACH_SILENT || (h->failed && !txn_is_back(w->transaction)))
+                        return h;
+        }
+
+        return NULL;
+}
+
+/* The first failure is the cause of the later ones. */
+static int note_given_up(Work *w, const Host *h, const char *why) {
+        _cleanup_free_ char *text = NULL;
+
+        if (NOTES(w, engine_notes).given_up)
+                return 0;
+
+        if (h)
+                text = format("the job has ended without %s: %s. See: dhetcd doctor", h->address, why);
+        else
+                text = format("the job has ended without its step %s: %s. See: dhetcd doctor", w->step->name, why);
+        if (!text)
+                return -ENOMEM;
+
+        return NOTE(w, engine_notes, given_up, text, NULL);
+}
+
+TxnWayOut way_out_find(void *world, const char *why) {
+        Work *w = world;
+        bool skips = w->step->dispensable && !w->reporter.undoing;
+        Host *h;
+
+        if (!w->plan->ends_with_quorum || !work_this_host(w))
+                return TXN_NO_WAY_OUT;
+
+        /* Where this host fails in a step that cannot be skipped, giving others up would not end the job. */
+        h = find_obstacle(w);
+        if (!skips && (!h || (work_this_host(w)->failed && !txn_is_back(w->transaction))))
+                return TXN_NO_WAY_OUT;
+
+        if (lacks_quorum(w) || note_given_up(w, h, why) < 0)
+                return TXN_NO_WAY_OUT;
+        if (!h)
+                return TXN_SKIP_STEP;
+
+        if (lost_host_set_listed(w, h, true, NULL) < 0)
+                return TXN_NO_WAY_OUT;
+
+        host_set_lost(h, true);
+        h->given_up = true;
+        work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "The job continues without %s, on which it keeps failing",
+                   h->address);
+        return TXN_TRY_AGAIN;
+}

@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "txn/txn.h"
+
+/* A stuck job keeps its locks, and with them keeps out the commands that would mend the cluster. So once its retries
+ * have run out while a quorum serves, a job gives up the other hosts on which it fails, or else the step. It then ends
+ * as failed, and unlocks. Those hosts catch up by the history. */
+TxnWayOut way_out_find(void *world, const char *why);
