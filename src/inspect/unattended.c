@@ -3,6 +3,7 @@
 #include "unattended.h"
 
 #include "basic/threads.h"
+#include "certificate-dates.h"
 #include "protocol/deadlines.h"
 #include "protocol/host-methods.h"
 #include "remote/host-call.h"
@@ -70,15 +71,16 @@ typedef struct EndCollector {
         const char *host;
 } EndCollector;
 
-static void collect_end(void *userdata, const char *name, int64_t from, int64_t until) {
+static void collect_end(void *userdata, const CertificateFacts *certificate) {
         const EndCollector *c = userdata;
-        const char *copy = pool_strdup(c->pool, name);
+        const char *copy = pool_strdup(c->pool, certificate->file);
 
         FOREACH_ITEM (end, c->figures, certificates)
-                if (streq(end->host, c->host) && streq(end->name, name))
+                if (streq(end->host, c->host) && streq(end->name, copy))
                         return;
         if (copy && c->figures->n_certificates < CERTIFICATES_MAX)
-                c->figures->certificates[c->figures->n_certificates++] = (CertificateEnd){ c->host, copy, until };
+                c->figures->certificates[c->figures->n_certificates++] =
+                        (CertificateEnd){ c->host, copy, certificate->not_after_usec };
 }
 
 static bool takes_part_in_job(const HostFacts *facts) {
@@ -106,12 +108,14 @@ DoctorFigures *view_doctor_figures(const View *v, Pool **pool) {
                                                                          m->has_metrics ? m->metrics.quota : 0 };
 
         FOREACH_VIEW_HOST (h, v) {
+                EndCollector ends = { f, pool, h->address };
+
                 if (!host_facts_known(&h->facts))
                         *silent++ = h->address;
                 f->job_runs = f->job_runs || takes_part_in_job(&h->facts);
-                FOREACH_ITEM (c, &h->facts, certificates)
-                        collect_end(&(EndCollector){ f, pool, h->address }, c->file, c->not_before_usec,
-                                    c->not_after_usec);
+                member_each_certificate(&h->facts, collect_end, &ends);
+                FOREACH_ITEM (certificate, &h->facts, client_certificates)
+                        collect_end(&ends, certificate);
         }
         return f;
 }

@@ -48,8 +48,8 @@ class BackedUp(Site):
 
 class Nightly(daemon.AtWork):
     shapes = {"nightly": lambda name: BackedUp(name, faults.Roles("dh1", "dh2", "dh2"), 2, adds=0)}
-    faults = ("kill-worker", "power-member", "enospc", "power-job", "kill-daemon", "eio", "cut-member")
-    here = {"power-member": "power-here", "cut-member": "cut-here"}
+    faults = ("kill-worker", "power-member", "enospc", "power-job", "kill-daemon", "eio", "cut-new")
+    here = {"power-member": "power-here", "cut-new": "cut-here"}
     plan, steps, uses_up = "backup", points.Steps("save", "", "", "copy"), False
     own, undoing, target = ("host.ListBackups.", "host.ManageBackups.", "host.StoreCopy."), (), "other"
 

@@ -262,7 +262,7 @@ class Monitoring(NightCase):
     @contextlib.contextmanager
     def full_disk(self):
         self.sh("systemctl stop dhetcdd; cd /var/lib; mount -t tmpfs -o size=1M,mode=700 full dhetcd; "
-                "fallocate -l 1M dhetcd/filler")
+                "echo >dhetcd/failpoints.hit; ! cat /dev/zero >dhetcd/filler")  # a failpoint aborts without its page
         yield
         self.sh("systemctl stop dhetcdd; umount /var/lib/dhetcd")
 
@@ -288,7 +288,8 @@ class Monitoring(NightCase):
                             "last_backup_success": 1, "last_doctor_success": 1}.items():
             self.assertEqual(found[f"dhetcd_{name}"], value, name)
         self.assertLess(*(found[f'dhetcd_database_{x}_bytes{{member="{ALL[0]}"}}'] for x in ("size", "quota")))
-        name = next(name for name in found if 'certificate="/' in name)
+        self.assertTrue([name for name in found if "/etcd/client/" in name], found)
+        name = next(name for name in found if 'certificate="/etc/etcd' in name)
         end = self.lab.exec("dh1", ["openssl", "x509", "-noout", "-enddate", "-in", name.split('"')[1]]).stdout
         self.assertEqual(found[name], ssl.cert_time_to_seconds(end.strip().partition("=")[2]))
 
