@@ -137,13 +137,17 @@ static int take_member_list(HistoryEntry *e, Work *w) {
                 const Host *h = work_find_member(w, m->id);
                 const EntryHost *known = h ? entry_find_host(e, h->address) : NULL;
 
-                /* etcd still lists a member of a side that was abandoned. */
-                if (!h || m->learner || !*m->name ||
-                    (known && known->abandoned && (host_leaves(h) || !streq(h->facts.unit.active_state, "active"))))
+                /* A member that has missed the end of a restore has no name in etcd yet. */
+                if (!h || m->learner || (!*m->name && !(known && known->member)))
                         continue;
+
+                /* etcd still lists a member of a side that was abandoned. */
+                if (known && known->abandoned && (host_leaves(h) || !streq(h->facts.unit.active_state, "active")))
+                        continue;
+
                 hosts[n++] = (RosterHost){
                         .address = h->address,
-                        .name = m->name,
+                        .name = *m->name ? m->name : NULL,
                         .number = 1,
                         .peer_url = h->peer_url,
                         .client_url = h->client_url,

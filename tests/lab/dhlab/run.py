@@ -52,4 +52,5 @@ def wait_until(what, probe, timeout, host=None, hint=None, every=0.05):
         if time.monotonic() >= deadline:
             because = f" (last error: {last})" if last else ""
             raise LabError(f"not within {timeout} s: {what}{because}", host, hint)
-        time.sleep(every)
+        waited = time.monotonic() - deadline + timeout
+        time.sleep(max(every, min(waited / 20, 0.5)))  # a long wait leaves the processor to the hosts

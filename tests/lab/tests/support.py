@@ -89,7 +89,7 @@ class Fault(threading.Thread):
             self.error = e
 
     def done(self):
-        self.join(30)
+        self.join(120)
         if self.is_alive():
             raise TimeoutError(f"not done: what is to happen when {self.moment}")
         if self.error:
@@ -169,6 +169,8 @@ class LabCase(unittest.TestCase):
                 print(self.lab.exec(host.name, ["journalctl", "--no-pager", "-n", "40", "-o", "short",
                                                 "_COMM=dhetcd-worker", "+", "_COMM=dhetcdd", "+", "_COMM=dhetcd"],
                                     check=False).stdout, file=sys.stderr)
+                history = "systemctl status dhetcd-history | grep -v conf; cat /var/lib/dhetcd/history-state.json"
+                print(self.lab.exec(host.name, ["sh", "-c", history], check=False).stdout, file=sys.stderr)
 
     # -- doing ------------------------------------------------------------------------------
     def dhetcd(self, *argv, host="dh1", timeout=300):

@@ -104,11 +104,12 @@ class Sequences(HistoryCase):
         return self.do("restore", "--yes", "--others-are-off", backup)
 
     def test_a_removed_host_stops_nobody(self):
+        key = self.lab.read("dh1", KEY)
         self.lab.exec("dh1", ["sh", "-c", "rm -f /etc/dhetcd/ssh/id_* /root/.ssh/id_*"])
         self.off("dh2", "dh3")
         self.assertIn("no member can log in", self.said("rescue", "--yes-i-lose-quorum"))
         rescue = self.newest_job()["job"]
-        self.lab.write("dh1", KEY, self.lab.read("dh2", KEY), 0o600)
+        self.lab.write("dh1", KEY, key, 0o600)
         self.off("dh1")
         self.on("dh2", "dh3")
         self.put("dh2", "precious")
