@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "inspect/start-failure.h"
 #include "subjects.h"
 
 #define ROOT_CLIENT_FILES 3U /* endpoints, user, password */
@@ -237,6 +238,11 @@ void check_survey_failed(Examiner *e, const ViewHost *h) {
 
         if (h->survey_error)
                 add_unchecked(e, h->address, "its clients and peers", h->survey_error);
-        STRV_FOREACH (failure, h->survey.failures)
-                add_unchecked(e, h->address, "some of its files and connections", *failure);
+        STRV_FOREACH (failure, h->survey.failures) {
+                _cleanup_free_ char *command = start_failure_command(*failure, &h->facts), *text = NULL;
+
+                if (command)
+                        text = format("%s. Run on %s: %s", *failure, h->address, command);
+                add_unchecked(e, h->address, "some of its files and connections", text ?: *failure);
+        }
 }

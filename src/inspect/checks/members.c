@@ -369,7 +369,8 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         set_unhealthy_message(e, f, m);
 
         if (command)
-                finding_command(f, m->address, "%s && systemctl restart --no-block %s", command, DH_ETCD_UNIT);
+                finding_command(f, m->address, "%s && systemctl restart%s %s", command,
+                                e->view->cluster.source == LIST_OF_QUORUM ? "" : " --no-block", DH_ETCD_UNIT);
         else if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
                 finding_command(f, m->address, "systemctl start %s # if that host is off, boot it first", DH_ETCD_UNIT);
         else if (!facts)

@@ -226,8 +226,9 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
                 return;
 
         if (unit_is_active(&h->facts))
-                finding_add(e, h->address, NULL, "%s is already running. Stop it with \"systemctl stop %s\"",
-                            DH_ETCD_UNIT, DH_ETCD_UNIT);
+                finding_add(e, h->address, NULL,
+                            "%s is already running. Stop it on that host with \"systemctl stop %s\"", DH_ETCD_UNIT,
+                            DH_ETCD_UNIT);
         else if (h->facts.data_directory.refused)
                 finding_add(e, h->address, NULL, "%s", h->facts.data_directory.refused);
         else if (streq(place.state, "in-use") && !e->view->job.move_data_aside)

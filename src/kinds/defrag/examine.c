@@ -10,6 +10,7 @@
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
+#include "inspect/certificate-dates.h"
 #include "inspect/checks/subjects.h"
 
 #define GAIN_MIN (16 * MIB) /* and a tenth of the database */
@@ -41,8 +42,8 @@ static int leave_out_dead(Work *w, Examined *x, char **reterr) {
                                     "member %s does not keep up with the leader; see: dhetcd doctor", h->address);
                 if (h->this_host)
                         return fail(reterr, -EHOSTDOWN,
-                                    "this host's member does not answer: %s. Start it, or run the command on another "
-                                    "member",
+                                    "this host's member does not answer: %s. Run the command on another member, or "
+                                    "see: dhetcd doctor",
                                     m->error);
                 host_set_lost(h, true);
                 h->spared = true;
@@ -152,8 +153,39 @@ static int check_hosts(Work *w, Examined *x, char **reterr) {
         return check_quorum(w, reterr);
 }
 
+/* Open connections may be all that keeps a member in the cluster, and its restart ends them. */
+static int check_rejoining(Work *w, Examined *x, char **reterr) {
+        _cleanup_(findings_done) Findings findings = {};
+        bool stops_any = false;
+        int r;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                stops_any = stops_any || !h->spared;
+        if (!stops_any)
+                return 0;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS)
+                if (work_members(w) > 1 && member_has_expired(&h->facts, 0))
+                        return fail(reterr, -EKEYEXPIRED,
+                                    "%s has an expired certificate, so a member that is stopped could not rejoin. Run: "
+                                    "dhetcd renew",
+                                    h->address);
+
+        r = checks_run(&x->view, MOMENT_MAINTENANCE, /* baseline= */ NULL, &findings);
+        if (r < 0)
+                return r;
+
+        for (const Finding *f = findings.first; f; f = f->next)
+                if (streq(f->check->id, "trust-missing") || streq(f->check->id, "peer-unreachable"))
+                        return fail(reterr, f->error,
+                                    "%s: %s. A member that is stopped might not serve again; see: dhetcd doctor",
+                                    f->host, f->evidence);
+        return 0;
+}
+
 const Examination defrag_examination = {
         .moment = MOMENT_MAINTENANCE,
         .check_members = leave_out_dead,
         .check_hosts = check_hosts,
+        .conclude = check_rejoining,
 };

@@ -62,6 +62,7 @@ def print_table(results: dict[str, str]) -> None:
 class Run:
     def __init__(self, args: argparse.Namespace) -> None:
         self.args, self.results, self.lock = args, recorded(args), threading.Lock()
+        self.preparing = threading.Lock()  # a new cluster must come up within the deadlines of the lab
         self.deadline = time.monotonic() + 60 * args.minutes
         cells = list(dict.fromkeys(cell for pattern in args.patterns for cell in fnmatch.filter(CELLS, pattern)))
         if args.cells:
@@ -102,8 +103,12 @@ class Run:
                 if shape not in labs:
                     name = f"{os.environ.get('DHETCD_LAB_PREFIX', '')}states{number}{shape[0]}"
                     labs[shape] = Stage(name, shape, self.args.etcd)
-                    labs[shape].prepare()
+                    with self.preparing:
+                        labs[shape].prepare()
                 self.run_cell(labs[shape], cell)
+        except Exception:
+            self.stop()
+            raise
         finally:
             for lab in labs.values():
                 Lab(name=lab.name).down()
