@@ -19,8 +19,8 @@ if typing.TYPE_CHECKING:
 USAGE, ROLLED_BACK, STUCK, TIMED_OUT = 2, 10, 11, 124
 COMMANDS_MAX = 16  # for one task
 ASKS = "no terminal to ask"
-ONLY_LOOKS = re.compile(r"journalctl |df |tar -t|ls |ss |ssh |etcd --|systemctl (status|show|cat)|\S*etcdctl.sh \w+ list"
-                        r"|dhetcd (list|cluster|history|plan|--|backup --list|cnf (show|check))")
+ONLY_LOOKS = re.compile(r"journalctl |df |tar -t|ls |ss |ssh |etcd --|systemctl (status|show|cat)"
+                        r"|\S*etcdctl.sh \w+ list|dhetcd (list|cluster|history|plan|--|backup --list|cnf (show|check))")
 PLACEHOLDER = re.compile(r"[ =@'][A-Z]{2,}(?![\w=])|…")
 IF_LOST = re.compile(r"\b(if|once|sure)\b.*\b(lost|gone|are off)\b", re.IGNORECASE)
 ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+")

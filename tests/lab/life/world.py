@@ -106,7 +106,10 @@ class World(Operator):
     def wait_recovered(self, hosts: list[Host]) -> None:
         def has_ended(host: Host) -> bool:
             shown = host.exec(["systemctl", "show", "--value", "-p", "ActiveState,Job", "dhetcd-recover.service"])
-            return shown.stdout.split() in (["inactive"], ["failed"])
+            if shown.stdout.split() not in (["inactive"], ["failed"]):
+                return False
+            shown = host.exec(["systemctl", "show", "--value", "-p", "ActiveState,Job,StatusText", "dhetcd-history"])
+            return shown.stdout.split() in (["inactive"], ["failed"]) or "Waiting" in shown.stdout
 
         for host in hosts:
             wait_until("the recovery has ended", lambda: has_ended(host), JOB_SECONDS, host.name, every=1.5)
