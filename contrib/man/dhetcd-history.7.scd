@@ -30,6 +30,9 @@ A host that has missed entries brings itself in line with the last one. Nothing 
 - If it is no longer a member, its etcd is stopped and disabled, and its data is moved aside.
 - Its client folders get the present endpoints and certificates. Their passwords and _cluster_id_ stay until the installer runs.
 
+A former member keeps asking at boot and by the timer, as long as the members accept its login. So its clients follow later changes of
+members and certificates, up to five minutes late.
+
 A host that belongs to another installation by then is left alone, and so is one that was added again by hand. A host with dhetcd 1.0 or
 1.1 keeps no history, so another host does all this for it.
 

@@ -9,6 +9,7 @@
 #include "basic/error.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "disk/history/history.h"
 #include "disk/lock-file.h"
 #include "etcd/etcd-mend.h"
 #include "protocol/job-kind.h"
@@ -101,10 +102,32 @@ static int assume_nodes_of_job(const char *job, View *v) {
         return 0;
 }
 
+/* A former member's config.yaml has the members of its time. */
+static int assume_members_of_history(View *v) {
+        _cleanup_(history_done) History history = {};
+
+        if (history_load(HISTORY_PATH, &history, NULL) < 0)
+                return add_endpoints_as_members(&v->cluster);
+
+        FOREACH_ITEM (host, &history.last, hosts) {
+                ViewMember *m;
+                int r;
+
+                if (!host->member)
+                        continue;
+                r = view_assume_member(v, host->name, host->peer_url, host->client_url, &m);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
 /* Without a member list, the members are those of this host's config.yaml. */
 static int assume_members(const HostFacts *own, View *v) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
 
+        if (own->left_by)
+                return assume_members_of_history(v);
         if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
                 return add_endpoints_as_members(&v->cluster);
 

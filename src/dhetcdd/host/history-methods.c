@@ -138,6 +138,8 @@ static int accept_from_others(HostOperation *op, Own *own, const History *next, 
                 state->failure = NULL;
         } else if (lock->job && state->behind == 0)
                 return refuse_as_busy(op, "a job has locked it");
+        else if (!(self && self->member) && state->behind == 0)
+                state->behind = common + 1; /* a former member's clients follow the cluster */
         return 0;
 }
 
@@ -164,6 +166,7 @@ int host_do_write_history(HostOperation *op) {
         _cleanup_(host_lock_done) HostLock lock = {};
         _cleanup_(history_done) History next = {};
         _cleanup_(own_done) Own own = {};
+        const EntryHost *self;
         HistoryState *state = &own.status.state;
         int r;
 
@@ -205,7 +208,8 @@ int host_do_write_history(HostOperation *op) {
                 return r;
 
         HOST_FAILPOINT(op, "noted");
-        if (has_work(&next.last, state))
+        self = entry_own_host(&next.last);
+        if (has_work(&next.last, state) || !(self && self->member))
                 (void) unlink(HISTORY_IN_LINE);
         r = history_save(HISTORY_PATH, &next, &op->why);
         if (r < 0)

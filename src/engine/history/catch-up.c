@@ -203,9 +203,11 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
         _cleanup_json_ json_t *values =
                 json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. */
+        _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u", c->history->n);
         int r;
 
-        if (!values)
+        if (!values || !step)
                 return -ENOMEM;
         r = add_certificates(c->history, w);
         if (r < 0)
@@ -219,13 +221,13 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
                                            .membership = &membership,
                                            .renew = true };
 
-        return host_configure(h->client, w->job, STEP_CATCH_UP, &request, CALL_TIMEOUT, reterr);
+        return host_configure(h->client, w->job, step, &request, CALL_TIMEOUT, reterr);
 }
 
 static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         int r;
 
-        if (c->self->left_by) {
+        if (c->self->left_by && c->self->missed >= c->peer->status.state.behind) {
                 r = member_retire(w, h, reterr);
                 if (r < 0)
                         return r;
@@ -292,7 +294,9 @@ static const char *job_to_apply(const CatchUp *c) {
 
         if (c->self->left_by)
                 return c->self->left_by;
-        if (!c->self->member || c->configured || !changed || changed->number < c->peer->status.state.behind)
+        if (!c->self->member)
+                return changed && c->facts.has_config && c->peer->own ? changed->job : NULL;
+        if (c->configured || !changed || changed->number < c->peer->status.state.behind)
                 return NULL;
         return changed->job;
 }

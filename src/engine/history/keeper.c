@@ -59,6 +59,9 @@ static void report_return(const History *history, Peer *p) {
         if (!host || host->missed == 0 || p->exempt || history_get(history, host->missed, &missed) < 0)
                 return;
 
+        if (p->own && host->missed < p->status.state.behind) /* it has only followed later entries */
+                return;
+
         log_event(EVENT_HOST_RESTORED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
                   "%s is back, and was updated to the outcome of job %s: %s", host->address, missed.job,
                   SHORT(missed.outcome));
@@ -221,6 +224,19 @@ static void share_heard(Exchange *x, char *const *heard) {
                                           NULL) < 0);
 }
 
+/* No job asks a former member, so it asks by the timer. It stops if the other hosts refuse its login. */
+static bool follows_cluster(const Exchange *x) {
+        const Peer *own = x->peers;
+
+        if (!own->facts.has_config || peer_goal(own)->n == 0 || entry_has_member(&peer_goal(own)->last, own->address))
+                return false;
+
+        FOREACH_PEER(p, x)
+        if (!p->own && (peer_answers(p) || is_off(p)))
+                return true;
+        return false;
+}
+
 static int run_round(Exchange *x, Round *round, char **reterr) {
         _cleanup_strv_ char **heard = NULL, **served_without = NULL;
         Peer *own = x->peers;
@@ -265,7 +281,7 @@ static int run_round(Exchange *x, Round *round, char **reterr) {
         FOREACH_PEER(p, x)
         round->again |=
                 p->history.last.open && !p->history.last.back && !history_has(peer_goal(own), p->history.last.id);
-        round->pending |= strv_length(own->status.state.rivals) > 0;
+        round->pending |= strv_length(own->status.state.rivals) > 0 || follows_cluster(x);
 
         const NoteHistoryRequest note = {
                 .expect = own->status.last,

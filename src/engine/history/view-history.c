@@ -6,6 +6,10 @@
 #include "engine/gather.h"
 #include "exchange.h"
 
+static bool is_former_member(const ViewHost *h, const EntryHost *host) {
+        return h->facts.has_config && entry_number(h->facts.history.last) > 0 && !(host && host->member);
+}
+
 /* A host that the history does not name, such as a new node, has nothing to catch up with. */
 static bool hosts_agree(const View *v) {
         _cleanup_(history_done) History own = {};
@@ -27,6 +31,8 @@ static bool hosts_agree(const View *v) {
                         return true; /* a check reports the damage */
                 loaded = true;
                 host = entry_find_host(&own.last, h->address);
+                if (is_former_member(h, host))
+                        return false;
                 if (!history_has(&own, status->last ?: ENTRY_NONE) ||
                     (host && host->missed > entry_number(status->last)))
                         return false;
@@ -123,6 +129,8 @@ int view_gather_sides(Work *w, View *v, char **reterr) {
 
                 if (h && host && !p->old)
                         h->misses_entries = host->missed > history_common(peer_goal(p), &p->history);
+                if (h && p->own && is_former_member(h, host) && !h->facts.lock.job && peer_goal(p) != &p->history)
+                        h->misses_entries = true;
         }
         return take_sides(x, v);
 }

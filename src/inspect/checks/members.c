@@ -26,12 +26,15 @@ static const ViewHost *find_survivor(const View *v) {
 
 static void advise_on_lost_quorum(const View *v, Finding *f) {
         const ViewHost *survivor = find_survivor(v), *backup = view_newest_backup(v);
+        const ViewHost *own = view_this_host(v);
         bool any_examined = false;
 
         FOREACH_VIEW_MEMBER (m, v)
                 any_examined = any_examined || view_facts(v, m->address);
 
-        if (survivor || !any_examined)
+        if (!any_examined && own && own->facts.left_by)
+                finding_command(f, NULL, "dhetcd history # names the members; boot their hosts");
+        else if (survivor || !any_examined)
                 finding_command(f, survivor && !survivor->this_host ? survivor->address : NULL,
                                 "dhetcd rescue # only shows a plan; first try to start the members that do not answer");
         else if (backup)

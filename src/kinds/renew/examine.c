@@ -63,7 +63,7 @@ static int plan_configured_members(Work *w, const HostFacts *own, char **reterr)
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
         int r;
 
-        if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
+        if (own->left_by || cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
                 return fail(reterr, -ENOENT,
                             "this host has no config.yaml that names the members; run the command on a member");
         qsort(entries->items, entries->n, sizeof(ClusterEntry), by_name);

@@ -3,11 +3,12 @@
 
 import dataclasses
 import pathlib
+import shutil
 import time
 import traceback
 import typing
 
-from dhlab import Lab, LabError
+from dhlab import Lab, LabError, paths
 
 from . import oracle
 from .draw import Draw
@@ -74,6 +75,9 @@ def live(life: Life, logs: pathlib.Path, verbose: bool, keep: bool) -> Life:
 
     if life.fault:
         lab.save_logs()
+        for host in lab.hosts:
+            for path in host.upper.glob("var/lib/dhetcd/history*"):
+                shutil.copy(path, paths.state() / f"{lab.name}.failed" / host.name)
     if not (life.fault and keep):
         lab.down()
     life.seconds = time.monotonic() - began

@@ -190,6 +190,8 @@ class World(Operator):
         if any(f"{{{name}}}" in COMMANDS[event.verb] and not job for name, job in jobs.items()):
             return
         command = "dhetcd " + COMMANDS[event.verb].format(*(other.address for other in others), **jobs)
+        if event.at and event.verb == "restore" and not event.boots:
+            command += " --others-are-off"  # a refused job would not reach its failpoint
         if event.at:
             self.interrupt(event, host, command)
         else:
