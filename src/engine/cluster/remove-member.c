@@ -40,14 +40,21 @@ static int ask_to_remove(Work *w, const Host *voter, void *userdata, char **rete
 
 static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
         Host *leader;
-        int r = cluster_leader(w, &leader, reterr);
+        int r;
 
-        if (r >= 0 && leader == h) {
+        r = cluster_leader(w, &leader, reterr);
+        if (r < 0)
+                return r;
+
+        if (leader == h) {
                 r = cluster_hand_over(w, leader, reterr);
-                return r < 0 ? r : -EAGAIN;
+                if (r < 0)
+                        return r;
+
+                return -EAGAIN;
         }
-        if (r >= 0)
-                r = cluster_change(w, h, ask_to_remove, m, reterr);
+
+        r = cluster_change(w, h, ask_to_remove, m, reterr);
         return r == -ENOENT ? 0 : r;
 }
 

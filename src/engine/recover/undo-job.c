@@ -12,13 +12,20 @@
 #include "engine/steps/verify.h"
 
 int undo_host(Work *w, Host *h, char **reterr) {
-        int r = h->hold != HOLD_NONE ? host_undo(h->client, w->job, w->config->step_timeout_usec, reterr) : 0;
+        int r;
 
-        if (r > 0 && !h->this_host) /* which has logged it */
+        if (h->hold == HOLD_NONE)
+                return 0;
+
+        h->hold = HOLD_LOCKED;
+        r = host_undo(h->client, w->job, w->config->step_timeout_usec, reterr);
+        if (r < 0)
+                return r;
+
+        h->hold = HOLD_UNDONE;
+        if (r > 0 && !h->this_host) /* this host has logged it itself */
                 work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is as it was before the job", h->address);
-        if (h->hold != HOLD_NONE)
-                h->hold = r < 0 ? HOLD_LOCKED : HOLD_UNDONE;
-        return r < 0 ? r : 0;
+        return 0;
 }
 
 static bool is_undone(const Work *w, const Host *h) {

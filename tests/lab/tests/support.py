@@ -246,6 +246,14 @@ class LabCase(unittest.TestCase):
         finally:
             self.lab.exec(host, ["nft", "delete", "table", "inet", "away"])
 
+    def catch_mail(self, *hosts):
+        for host in hosts:
+            self.lab.write(host, "/etc/dhetcd/notify.conf", "MAIL_TO=root\n", 0o600)
+            self.lab.write(host, "/usr/sbin/sendmail", "#!/bin/sh\ncat | logger -t mailed\n", 0o755)
+
+    def mailed(self, host):
+        return self.lab.exec(host, ["journalctl", "-o", "cat", "-t", "mailed"]).stdout
+
     def etcd_started(self, host):
         """When, in microseconds of the clock that all hosts share: time.monotonic()."""
         return int(self.lab.exec(host, ["systemctl", "show", "--value", "-p", "ExecMainStartTimestampMonotonic", "dh-etcd"]).stdout)

@@ -104,6 +104,7 @@ class Sequences(HistoryCase):
         return self.do("restore", "--yes", "--others-are-off", backup)
 
     def test_a_removed_host_stops_nobody(self):
+        self.catch_mail("dh1", "dh2")
         key = self.lab.read("dh1", KEY)
         self.lab.exec("dh1", ["sh", "-c", "rm -f /etc/dhetcd/ssh/id_* /root/.ssh/id_*"])
         self.off("dh2", "dh3")
@@ -124,7 +125,7 @@ class Sequences(HistoryCase):
             self.assertRegex(sides[address(1)]["evidence"], rf"{address(1)}; revision: \d+; keys: 1\d\d; .*{rescue}")
             self.assertRegex(sides[address(2)]["evidence"], rf"{address(3)}; revision: \d+; keys: 1\d\d; .*{removal}")
             self.assertIn(f"dhetcd abandon {address(1)}", sides[address(1)]["command"])
-            self.assertIn("cluster is split", self.lab.exec(host, ["journalctl", "-p", "crit", "-o", "cat"]).stdout)
+            self.wait(f"{host} notifies", lambda host=host: "cluster-split" in self.mailed(host))
 
         self.assertIn(f"written only to {address(1)}", self.said("plan", "abandon", address(1), host="dh2"))
         self.do("abandon", "--yes", address(1), host="dh2")

@@ -150,8 +150,7 @@ class Restore(RestoreCase):
     def test_4_lost_members(self):
         """One boots during the restore and one after it. Neither is in anybody's endpoints, and both are stopped."""
         backup = self.backup()
-        self.lab.write("dh1", "/etc/dhetcd/notify.conf", "MAIL_TO=root\n", 0o600)
-        self.lab.write("dh1", "/usr/sbin/sendmail", "#!/bin/sh\ncat | logger -t mailed\n", 0o755)
+        self.catch_mail("dh1")
         self.lab.cut_power("dh2")
         self.lab.cut_power("dh3")
         self.assertIn("--others-are-off", self.restore(backup, expect=REFUSED))
@@ -163,8 +162,7 @@ class Restore(RestoreCase):
         self.assertEqual(self.lab.read("dh1", f"{CLIENTS}/schema/endpoints"), f"https://{address(1)}:2379\n")
 
         def is_stopped(number):
-            mailed = self.lab.exec("dh1", ["journalctl", "-o", "cat", "-t", "mailed"]).stdout
-            return f"{address(number)} returned with the old cluster's data" in mailed
+            return f"{address(number)} returned with the old cluster's data" in self.mailed("dh1")
 
         self.wait("dh2 is stopped", lambda: is_stopped(2))
         self.lab.boot("dh3", wait=False)
