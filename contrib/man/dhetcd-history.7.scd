@@ -60,6 +60,10 @@ the members, revision, keys and last entry of each side. Choose one, and name an
 
 The command works on either side. Writes are not merged; the side that goes keeps its data beside its data directories.
 
+A rescue without a backup keeps etcd's cluster ID. So etcd itself tells old members that reach the rescued one that they were removed, and
+they exit, with their data in place. If their side stays, *abandon* starts them again. To go on with the old members while the rescued
+one is off, first run *dhetcd remove* for it there.
+
 One case leaves no trace: a side that was only cut off during the rescue, served on without a boot or a job, and has lost its quorum or
 was restarted just before the sides meet. It is stopped, and its data is kept.
 

@@ -242,7 +242,7 @@ static int take_rivals(HostOperation *op, HistoryState *state) {
         if (*rivals && strv_length(state->rivals) == 0)
                 host_operation_event(op, EVENT_CLUSTER_SPLIT, LOG_CRIT, NULL,
                                      "The etcd cluster is split: another cluster has gone on apart from this host, on "
-                                     "%s. Neither is stopped. To choose one, see: dhetcd doctor",
+                                     "%s. dhetcd stops neither. To choose one, see: dhetcd doctor",
                                      list);
         if ((strv_length(rivals) > 0) != (strv_length(state->rivals) > 0))
                 call_doctor(op);

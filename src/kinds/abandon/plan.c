@@ -4,6 +4,7 @@
  * own etcd when it learns of that entry, also one that is off now. */
 
 #include "basic/error.h"
+#include "basic/threads.h"
 #include "disk/history/next-entry.h"
 #include "engine/history/exchange.h"
 #include "engine/history/job-entry.h"
@@ -136,7 +137,9 @@ static int find_sides_apply(void *world, char **reterr) {
                    "The cluster on %s stays. Lost: everything that was written only to %s", keeper->address, names);
         if (!peer_has_quorum(x, keeper))
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
-                           "%s has no quorum now, so clients may find no cluster afterwards", keeper->address);
+                           "%s has no quorum now, so clients may find no cluster afterwards. Members that have exited "
+                           "are started",
+                           keeper->address);
 
         r = NOTE(w, abandon_notes, going, going, reterr);
         if (r < 0)
@@ -261,6 +264,72 @@ static int check_stopped(const Peer *p, char **reterr) {
         return 0;
 }
 
+typedef struct Start {
+        const Work *work;
+        const char *coordinator;
+        const Peer *peer;
+        int result;
+        char *why;
+} Start;
+
+static int start_if_exited(const Start *s, char **reterr) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        HostClient *host = s->peer->client;
+        const Work *w = s->work;
+        int started, r;
+
+        r = host_describe(host, CALL_TIMEOUT, &facts, reterr);
+        if (r < 0)
+                return r;
+
+        if (!streq(facts.lock.job, w->job) &&
+            !(streq(facts.unit.active_state, "inactive") && streq(facts.unit.unit_file_state, "enabled") &&
+              streq(facts.data_directory.state, "in-use")))
+                return 0;
+
+        r = host_client_set_coordinator(host, s->coordinator);
+        if (r < 0)
+                return r;
+
+        r = host_lock(host, w->job, &(LockRequest){ .coordinator = s->coordinator, .reopen = true }, CALL_TIMEOUT,
+                      reterr);
+        if (r < 0)
+                return r;
+
+        started = host_unit_verb(host, w->job, w->step->name, "start", CALL_TIMEOUT, reterr);
+        r = host_unlock(host, w->job, "succeeded", CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        return started;
+}
+
+static void run_start(void *item) {
+        Start *s = item;
+
+        s->result = start_if_exited(s, &s->why);
+}
+
+/* A rescue without a backup keeps etcd's cluster ID. Old members that reach the rescued one are told that they were
+ * removed, and exit. They need each other to start. */
+static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
+        Start starts[ELEMENTSOF(x->peers)];
+        size_t n = 0;
+
+        FOREACH_PEER(p, x)
+        if (peer_answers(p) && entry_has_member(&peer_goal(keeper)->last, p->address))
+                starts[n++] = (Start){ w, x->peers->address, p };
+        run_in_parallel(run_start, starts, n, sizeof(Start));
+
+        for (Start *s = starts; s < starts + n; s++) {
+                if (s->result < 0)
+                        work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
+                                   "A member of the side that stays does not serve: %s. See: dhetcd doctor",
+                                   error_text(s->why, s->result));
+                free(s->why);
+        }
+}
+
 static int report_tasks(Work *w, char **reterr) {
         const AbandonNotes notes = NOTES(w, abandon_notes);
         _cleanup_(tasks_done) Tasks tasks = {};
@@ -303,6 +372,8 @@ static int stop_apply(void *world, char **reterr) {
                 if (strv_append(answers ? &stopped : &silent, *address) < 0)
                         return -ENOMEM;
         }
+
+        start_staying_side(w, x, exchange_find(x, notes.keeper));
 
         now = strv_join(stopped, ", ");
         later = strv_join(silent, ", ");

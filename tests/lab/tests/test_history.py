@@ -154,6 +154,22 @@ class Sequences(HistoryCase):
         self.wait_retired("dh2", "dh3")
         self.assertEqual(self.get("dh3"), "restored")
 
+    def test_the_old_side_stays_after_a_rescue(self):
+        """etcd makes its members exit when they reach the rescued one."""
+        self.off("dh2", "dh3")
+        self.do("rescue", "--yes-i-lose-quorum")
+        self.off("dh1")
+        self.on("dh2", "dh3")
+        self.put("dh2", "precious")
+        self.wait("dh2 has noticed", lambda: self.state("dh2").get("served_without"))
+        self.on("dh1")
+        self.wait_split("dh1", "dh2")
+        self.assertIn(f"dhetcd remove {address(1)}", self.said("abandon", "--yes", address(1), host="dh2"))
+        self.wait_retired("dh1")
+        self.assertEqual(self.get("dh1"), "precious")
+        self.do("remove", "--yes", address(1), host="dh2")
+        self.assertEqual([change["kind"] for change in self.history("dh3")], ["abandon", "remove"])
+
     def test_an_ended_job_rests(self):
         """It waits while the host that has ended it is off."""
         other = self.do("backup", host="dh2")
