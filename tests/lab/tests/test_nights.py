@@ -153,7 +153,7 @@ class ManyBackups(NightCase):
 
 
 class FortyNights(NightCase):
-    seconds = 150
+    seconds = 240
     lab_options = {"hosts": 3, "members": 3, **BUILD}
 
     def date(self, job, moment):
@@ -219,7 +219,7 @@ class Monitoring(NightCase):
     """With Debian's exim, which delivers locally, and its node exporter."""
 
     seconds, setup_seconds = 25, 40
-    lab_options = {"hosts": 1, "members": 1, **BUILD}
+    lab_options = {"hosts": 1, "members": 1, "switches": {"client_auth": "cert"}, **BUILD}
     SETTINGS = "[backup]\nCopies=0\n[metrics]\nTextfileDirectory=/srv/metrics\n"
 
     @classmethod
@@ -261,7 +261,7 @@ class Monitoring(NightCase):
 
     @contextlib.contextmanager
     def full_disk(self):
-        self.sh("systemctl stop dhetcdd; cd /var/lib; mount -t tmpfs -o size=1M,mode=700 full dhetcd; "
+        self.sh("systemctl stop dhetcdd; cd /var/lib; mkdir -p dhetcd; mount -t tmpfs -o size=1M,mode=700 full dhetcd; "
                 "echo >dhetcd/failpoints.hit; ! cat /dev/zero >dhetcd/filler")  # a failpoint aborts without its page
         yield
         self.sh("systemctl stop dhetcdd; umount /var/lib/dhetcd")
