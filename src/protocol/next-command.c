@@ -40,6 +40,7 @@ static bool begins_command(const char *s) {
                 "ls -",
                 "mkdir ",
                 "mv /",
+                "printf '",
                 "rm -",
                 "rm /",
                 "scp -",

@@ -29,7 +29,7 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_free_ char *tag = format("%s.%s", c->job, c->step);
         _cleanup_(unit_state_done) UnitState unit = {};
         DataDirectoryState state;
-        bool is_vendors;
+        bool is_vendors, had_parent;
         DataPlace p;
         int r = tag ? admin_user_need_etcd(&c->admin, reterr) : -ENOMEM;
 
@@ -50,9 +50,10 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
         is_vendors = data_place_is_vendors(p.parent);
+        had_parent = path_exists(p.parent) > 0;
         if (is_vendors)
                 r = untrusted_path_make(p.parent, 0755);
-        else if (path_exists(p.parent) <= 0)
+        else if (!had_parent)
                 r = -ENOENT;
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s; create it by hand", p.parent, strerror(-r));
@@ -63,7 +64,9 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         r = untrusted_path_make(p.path, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", p.path, strerror(-r));
-        if (is_vendors)
+        if (!had_parent) /* our umask has closed it to the group */
+                r = data_place_set_owner(p.parent, c->admin.etcd_uid, c->admin.gid, 0750, reterr);
+        else if (is_vendors)
                 r = own(c, p.parent, 0755, reterr);
         if (r >= 0)
                 r = own(c, p.path, 0700, reterr);

@@ -77,6 +77,11 @@ void check_cluster_silent(Examiner *e) {
         f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member returns the member list");
         if (any_has_expired(e->view))
                 finding_command(f, NULL, "dhetcd renew # the expired certificates come first");
+        else if (view_login_is_refused(e->view))
+                finding_command(f, NULL,
+                                "cd %s && %s etcd unpackage-client # if the package has the passwords in use; "
+                                "otherwise copy client/root/password from another member",
+                                DH_SYSCONFIG_DIR, DH_CONFIG_PACKAGER);
         else if (view_quorum_is_lost(e->view) && !can_be_started(e->view))
                 advise_on_lost_quorum(e->view, f);
         else

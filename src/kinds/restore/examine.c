@@ -379,7 +379,10 @@ static int conclude(Work *w, Examined *x, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (x->view.cluster.source != LIST_OF_QUORUM)
+        if (view_login_is_refused(&x->view))
+                restore_say(w, "etcd refuses the login of this host's root client, so the current data cannot be saved "
+                               "as a backup.");
+        else if (x->view.cluster.source != LIST_OF_QUORUM)
                 restore_say(w,
                             "No quorum is reachable from this host, so the current data cannot be saved as a backup.");
         restore_say(
