@@ -14,7 +14,7 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 
 The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an
 earlier one, and an empty value resets a name or path to its default. Names of sections and settings are not case-sensitive.
-*HostName=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
+The settings *HostName=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
 Lines may end with LF, CR LF or CR. Lines that begin with _#_ or _;_ are comments, and so is the rest of a line after a space or tab that is followed by one of
 the two. A line has at most 198 characters, and must not begin with a space.
 

@@ -12,6 +12,7 @@
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 
@@ -20,9 +21,9 @@
 #define SHELL_TIMEOUT (5 * USEC_PER_SEC)
 #define PAUSE_USEC 5000U
 
-/* A profile may print a greeting, so the variables follow a mark. */
+/* Only a shell can read a profile. Like the one for dh_users, it runs a file of ours, and gets no command line. */
 #define MARK "--dhetcd-environment--\n"
-#define REPORT "/bin/echo --dhetcd-environment--; /usr/bin/env -0"
+#define PRINTER (DHETCD_LIBEXEC_DIR "/print-environment")
 
 /* ---- variables ---- */
 
@@ -117,7 +118,7 @@ static void exec_shell(const struct passwd *account, const char *flags, int outp
                 _exit(EXIT_FAILURE);
 
         (void) (chdir(account->pw_dir) < 0);
-        execl(shell, shell, flags, REPORT, NULL);
+        execv(shell, (char *const[]){ (char *) shell, (char *) flags, (char *) PRINTER, NULL });
         _exit(EXIT_FAILURE);
 }
 
@@ -247,9 +248,9 @@ static int apply_login(bool root_only, char **reterr) {
         read_environment_file();
 
         /* Many a .bashrc does nothing unless the shell is interactive, and some then replace the shell by tmux. */
-        r = read_shell(account, "-lic");
+        r = read_shell(account, "-li");
         if (r < 0)
-                r = read_shell(account, "-lc");
+                r = read_shell(account, "-l");
 
         if (root_only)
                 restrict_path(usual_path);

@@ -250,7 +250,7 @@ static void test_named(void **state) {
         assert_listed(NAMED, "10.0.0.1", NAMED);
         assert_listed(NAMED, "A", NAMED);
         assert_listed(NAMED, "alias", NAMED);
-        assert_listed(NAMED, "b 10.0.0.2", NAMED SECOND("b"));
+        assert_listed(NAMED, "b 10.0.0.2", NAMED SECOND("\"b\""));
         refuse(NAMED, "a=10.0.0.9", NULL, "has 10.0.0.1 and not 10.0.0.9");
         refuse(NAMED, "10.0.0.256", NULL, "neither");
         refuse(NAMED, "c=d", NULL, "neither");

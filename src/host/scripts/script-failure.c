@@ -12,6 +12,7 @@
 #define READ_ONLY "Read-only file system"
 #define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"
 #define DROP_IN_FOLDER "/etc/dhetcd/dhetcd.conf.d"
+#define UNIT_DROP_INS "/etc/systemd/system/dhetcd-exec-.service.d"
 #define IN_SETTINGS "to the section [scripts] of /etc/dhetcd/dhetcd.conf on every node"
 #define LINES_MAX 50U
 #define LATE_LINES_ROUNDS 10U /* of 50 ms: the journal may get the last lines after systemd has seen the end */
@@ -102,13 +103,36 @@ static char *advise_on_paths(const Config *config, const char *line) {
                       path, present, *present ? " " : "", allowed);
 }
 
+/* useradd(8) and its like do not say why they cannot lock these files. */
+static char *advise_on_accounts(const Config *config) {
+        const char *present = config->script_write_paths ?: "";
+
+        return format("It could not change an account, because scripts see a read-only file system. WritePaths= allows "
+                      "that, with a snapshot for the rollback. Run on every node: mkdir -p " DROP_IN_FOLDER
+                      " && printf '[scripts]\\nWritePaths=%s%s/etc/passwd /etc/shadow /etc/group /etc/gshadow\\n' "
+                      ">" DROP_IN_FOLDER "/write-paths.conf",
+                      present, *present ? " " : "");
+}
+
+static bool tunes_the_kernel(char *const *lines, const char *complaint) {
+        return last_line_with(lines, "sysctl: permission denied") || last_line_with(lines, "sysctl: setting key") ||
+               (complaint && (strstr(complaint, " /proc/sys/") || strstr(complaint, " /sys/")));
+}
+
 /* Returns a sentence with the way out, or NULL if the cause is unknown. Caller frees. */
 static char *advise_on_output(const Config *config, const char *unit, const char *result) {
         _cleanup_strv_ char **lines = read_last_lines(unit);
         const char *complaint = last_line_with(lines, READ_ONLY);
 
+        if (tunes_the_kernel(lines, complaint))
+                return strdup("It could not change a setting of the kernel, which the sandbox forbids because no "
+                              "rollback undoes that. A drop-in allows it. Run on every node: mkdir -p " UNIT_DROP_INS
+                              " && printf '[Service]\\nProtectKernelTunables=no\\n' >" UNIT_DROP_INS
+                              "/zz-kernel.conf && systemctl daemon-reload");
         if (complaint)
                 return advise_on_paths(config, complaint);
+        if (last_line_with(lines, "cannot lock /etc/"))
+                return advise_on_accounts(config);
         if (last_line_with(lines, DIALOG_UNANSWERED))
                 return strdup("It asked a question, which that output shows. Add the line \"Answer=QUESTION => "
                               "ANSWER\" " IN_SETTINGS);

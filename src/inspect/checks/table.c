@@ -60,7 +60,7 @@ const Check checks[] = {
         { "data-damaged",         "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
           "A member's data is damaged", .member = check_data_damaged },
         { "cluster-silent",       "error",   { _, _, _, _, _, _, _, _, W, _, _, _ }, -EHOSTDOWN,
-          "The cluster has no quorum, or is unreachable", .once = check_cluster_silent },
+          "The cluster is unreachable, has lost its quorum, or refuses the login", .once = check_cluster_silent },
         { "alarm",                "error",   { R, R, R, W, W, W, W, W, W, _, _, W }, -EUCLEAN,
           "etcd has raised an alarm", .once = check_alarm },
         { "data-differs",         "error",   { R, _, N, W, W, W, W, N, W, _, _, W }, -EUCLEAN,

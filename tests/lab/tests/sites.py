@@ -127,3 +127,8 @@ mv /etc/sysconfig/deephaven /opt/config/
 ln -s /opt/config/deephaven /etc/sysconfig/deephaven
 chown -h irisadmin: /etc/sysconfig/deephaven
 """
+
+ENABLE_TUNES_THE_HOST = r"""
+groupadd monitoring
+before $ENABLE '^cat >' 'sysctl -qw net.core.somaxconn=8192; usermod -aG monitoring etcd'
+"""

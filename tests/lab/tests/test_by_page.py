@@ -32,7 +32,8 @@ BY_DESIGN = {
     "dhetcd's own files": r"dhetcd",
     "The old package": r"^page dh1 file \S+\.tgz\.before",
     "A member's config.yaml": r"dh1 line \S+/config.yaml:(?!initial-cluster:)|dh1 port \S+:2381",
-    "A new node's settings": r"dh2 line \S+/config.yaml:(max-wals|snapshot-count|listen-metrics-urls)|ours dh2 port \S+:2381",
+    "A new node's settings": r"dh2 line \S+/config.yaml:(max-wals|snapshot-count|listen-metrics-urls)"
+                             r"|ours dh2 port \S+:2381",
     "The packager on members": r"^page dh1 line /var/opt/\S+:.*unpackage",
 }
 
@@ -55,7 +56,8 @@ LARGER_PACKAGE = r"""
 sed -i "s/^ACCOUNTS='/&audit /" $GENERATOR
 before $GENERATOR '^find "$top" -type d' 'echo 5000 >"$top/client/schema/op_timeout_millis"
 for d in "$top"/server/*/; do echo x >"$d/ssl/truststore"; echo "max-wals: 9" >>"$d/config.yaml"; done'
-instead $GENERATOR '^tar -czf' 'LC_ALL=C.UTF-8 tar --format=posix --group=équipe:0 -czf "$DH_CONFIG/$PACKAGE" -C "$work" dh-etcd
+instead $GENERATOR '^tar -czf' 'export LC_ALL=C.UTF-8
+tar --format=posix --group=équipe:0 -czf "$DH_CONFIG/$PACKAGE" -C "$work" dh-etcd
 head -c 512 /dev/zero >>"$DH_CONFIG/$PACKAGE"'
 """
 

@@ -103,6 +103,16 @@ class Scripts(InstallationCase):
     def test_scripts_write_to_home(self):
         self.works(sites.SCRIPTS_WRITE_TO_HOME, advice=True)
 
+    def test_enable_tunes_the_host(self):
+        self.everywhere(sites.ENABLE_TUNES_THE_HOST)
+        self.follow_advice()
+        self.follow_advice()
+        self.add(address(2))
+        self.assertIn("monitoring", self.sh("dh2", "id etcd"))
+        self.assertEqual(self.dhetcd("rollback", "--yes", self.newest_job()["job"]).returncode, SUCCEEDED)
+        self.assertNotIn("monitoring", self.sh("dh2", "id etcd"))
+        self.check_writes()
+
     def test_all_scripts_write_elsewhere(self):
         self.lab.set_switch(None, writes="elsewhere")
         self.works("mkdir -p /var/opt/deephaven; echo old >/var/opt/deephaven/history", advice=True, rehearse=True)

@@ -83,7 +83,8 @@ class ByHand(KeyboardCase):
 
 class JoinFails(KeyboardCase):
     def test_etcd_has_the_last_word(self):
-        self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-cn: [etcd-1]' {CONFIG}; systemctl restart dh-etcd")
+        self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-cn: [etcd-1]' {CONFIG}")
+        self.sh("dh1", "systemctl restart dh-etcd")
         self.fails("bad certificate", "allowed-cn")
 
 
@@ -107,7 +108,8 @@ class DailyUse(KeyboardCase):
     def test_b_short_ids_and_dates(self):
         job = self.newest_job()["job"]
         self.assertEqual(self.said("show", job[:4]), self.said("show", job))
-        end = self.sh("dh1", "openssl x509 -enddate -noout -in /etc/etcd/dh/latest/ssl/server.crt | cut -d= -f2 | date -f - +%F")
+        end = self.sh("dh1", "openssl x509 -enddate -noout -in /etc/etcd/dh/latest/ssl/server.crt | "
+                             "cut -d= -f2 | date -f - +%F")
         self.assertIn(f"expires on {end.strip()}", self.said("cluster"))
 
     def test_c_wrong_password(self):

@@ -23,6 +23,7 @@ KEY = "/schema/key-000000"
 NOT_RUN = {("backup-and-restore", "Outside the cluster", 0), ("backup-and-restore", "Outside the cluster", 1),
            ("installing", "Debian 12 and 13", 0), ("installing", "RHEL", 0),
            ("installing", "Ubuntu, Debian 11, or from source", 0)}
+SAME_ADDRESS = ("when-something-fails", "Replacing a dead member", 1)
 
 
 def blocks(pages=PAGES):
@@ -37,7 +38,7 @@ def blocks(pages=PAGES):
 
 class PagesCase(LabCase):
     def type(self, page, heading, number=0, host="dh1", codes=(), **placeholders):
-        """Types a block at a terminal, where every question gets a yes. Each command must succeed, or exit as `codes` says."""
+        """Types a block at a terminal, where every question gets a yes. `codes` are the exit codes, by default 0."""
         commands = self.blocks[page, heading, number]
         self.typed.add((page, heading, number))
         for name, value in placeholders.items():
@@ -137,11 +138,24 @@ class Pages(PagesCase):
         self.restore()
         self.replace()
         self.remove()
-        self.assertEqual(set(self.blocks) - self.typed, NOT_RUN)
+        self.assertEqual(set(self.blocks) - self.typed, NOT_RUN | {SAME_ADDRESS})
+
+
+class SameAddress(PagesCase):
+    lab_options = {"hosts": 3, "members": 3, "keys": 100, "switches": {"ca": "same"}}
+
+    def test_reinstalled_host(self):
+        self.blocks, self.typed, self.variables = blocks(), set(), {}
+        self.lab.exec("dh1", ["cp", "/etc/sysconfig/deephaven/cluster.cnf", "/opt/deephaven/installer"])
+        self.lab.exec("dh3", ["sh", "-ec", "systemctl disable --now dh-etcd; rm -r /var/lib/etcd/dh /etc/etcd/dh "
+                              "/etc/sysconfig/deephaven /etc/systemd/system/dh-etcd.service; systemctl daemon-reload"])
+        self.type(*SAME_ADDRESS)
+        self.assert_voters(3)
+        self.assertEqual(self.dhetcd("doctor").returncode, SUCCEEDED)
 
 
 class Runbook(PagesCase):
-    """Each block is typed in the state that its heading names, except that no certificate has expired: test_renew has that."""
+    """Each block is typed in the state that its heading names, except that no certificate has expired."""
 
     seconds = 180
     lab_options = {"hosts": 4, "members": 3, "keys": 100, "switches": {"ca": "same"}}
@@ -178,7 +192,8 @@ class Runbook(PagesCase):
 
         client = Client(self.lab)
         client.connect(first=self.lab.hosts[0])
-        client.call("Maintenance/Alarm", field(1, 1) + field(2, int(self.lab.members()["members"][0]["ID"])) + field(3, 1))
+        member = int(self.lab.members()["members"][0]["ID"])
+        client.call("Maintenance/Alarm", field(1, 1) + field(2, member) + field(3, 1))  # activates NOSPACE
         client.close()
         self.assertIn("NOSPACE", self.dhetcd("cluster").stdout)
         self.type("runbook", '"NOSPACE", or "database space exceeded"')
