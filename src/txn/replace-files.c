@@ -300,6 +300,11 @@ static int check_all(Change *c, char **reterr) {
                                 continue;
                         return fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
                 }
+                /* A directory gets its owner and mode in place. The one above a root is read-only in the sandbox. */
+                if (S_ISDIR(now.st.st_mode) && has_same_content(&now, d->to) &&
+                    faccessat(c->dir_fd, name, W_OK, AT_EACCESS) >= 0)
+                        continue;
+
                 r = replaceable_check(c->dir_fd, name, path, reterr);
                 if (r < 0)
                         return r;

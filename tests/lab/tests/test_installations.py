@@ -126,6 +126,9 @@ class OwnersAndSettings(InstallationCase):
     def test_admin_has_other_ids(self):
         self.works(sites.ADMIN_HAS_OTHER_IDS)
 
+    def test_packager_gives_away_a_folder_of_root(self):
+        self.works("mkdir -p /etc/sysconfig/deephaven/etcd /etc/etcd/dh")
+
     def test_admin_owns_the_link(self):
         self.works(sites.ADMIN_OWNS_THE_LINK)
 
