@@ -45,8 +45,19 @@ void history_wake(sd_bus *bus) {
         ask_for_unit(bus, "RestartUnit", HISTORY_UNIT);
 }
 
+/* A former member may run jobs, and roll them back. */
+static bool has_left_since(const History *h, const EntryHost *caller, const char *job) {
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+        if (!caller || !caller->left_by)
+                return false;
+        return history_find_job(h, job, 0, &entry) <= 0 || entry.imported || !streq(entry.job, job) ||
+               entry_has_member(&entry, caller->address);
+}
+
 /* A worker of 1.1.0 names no entry. It may be the watcher, or the restore, of a host that has left the cluster. */
-static bool is_fenced(const HostOperation *op, const HistoryEntry *last) {
+static bool is_fenced(const HostOperation *op, const History *h) {
+        const HistoryEntry *last = &h->last;
         const char *entry = op->request.call.entry;
         const EntryHost *caller = entry_find_host(last, op->by);
 
@@ -54,14 +65,14 @@ static bool is_fenced(const HostOperation *op, const HistoryEntry *last) {
                 return false;
         if (entry)
                 return !streq(entry, last->id) && entry_number(entry) <= last->number;
-        return strv_contains(last->ends, op->job) || (op->request.lock.reopen && caller && caller->left_by);
+        return strv_contains(last->ends, op->job) || (op->request.lock.reopen && has_left_since(h, caller, op->job));
 }
 
 /* A damaged history fences nothing, so that a job can still be rolled back. No new job begins with one. */
 int history_check_caller(HostOperation *op) {
         _cleanup_(history_done) History h = {};
 
-        if (history_load(HISTORY_PATH, &h, NULL) < 0 || !is_fenced(op, &h.last))
+        if (history_load(HISTORY_PATH, &h, NULL) < 0 || !is_fenced(op, &h))
                 return 0;
 
         op->error_name = DHETCD_ERROR_TAKEN_OVER;

@@ -33,10 +33,11 @@ static char *advice_on_lost_quorum(Work *w, const View *v) {
                         return NULL;
         }
         lost = strv_join(silent, ", ");
-        return format("The quorum is lost: %zu of %zu members answer. Bring %s back (boot the host, then: systemctl "
-                      "start " DH_ETCD_UNIT "). If a member is permanently lost, run on %s: dhetcd rescue %s",
-                      view_voters_alive(v), view_voters(v), lost ?: "the others",
-                      on ?: "the member with the newest data", w->job);
+        return format(
+                "The quorum is lost: %zu of %zu members answer. Bring %s back (boot it, then on that host: systemctl "
+                "start " DH_ETCD_UNIT "). If a member is permanently lost, run on %s: dhetcd rescue %s",
+                view_voters_alive(v), view_voters(v), lost ?: "the others", on ?: "the member with the newest data",
+                w->job);
 }
 
 static bool is_silent(const View *v, const Host *h) {
@@ -59,9 +60,10 @@ static char *advice_on_silent(Work *w, const View *v) {
                 if (!h->this_host)
                         without = format(". If it is permanently lost: dhetcd recover --without=%s %s", h->address,
                                          w->job);
-                return format("%s does not answer. Bring it back (boot the host, then: systemctl start " DH_ETCD_UNIT
-                              ")%s",
-                              h->address, without ?: "");
+                return format(
+                        "%s does not answer. Bring it back (boot it, then on that host: systemctl start " DH_ETCD_UNIT
+                        ")%s",
+                        h->address, without ?: "");
         }
         return NULL;
 }

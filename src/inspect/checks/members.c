@@ -45,7 +45,11 @@ static void advise_on_lost_quorum(const View *v, Finding *f) {
                 finding_command(f, NULL, "dhetcd restore FILE # no host that answers has usable data, or a backup");
 }
 
-/* Returns whether a quorum would form if the members started that have failed with their data intact. */
+static bool is_only_stopped(const HostFacts *facts) {
+        return facts && streq(facts->unit.active_state, "inactive") && !facts->left_by;
+}
+
+/* Returns whether a quorum would form if the members started that have stopped or failed with their data intact. */
 static bool can_be_started(const View *v) {
         size_t failed = 0;
 
@@ -53,7 +57,8 @@ static bool can_be_started(const View *v) {
                 const HostFacts *facts = view_facts(v, m->address);
                 _cleanup_free_ char *failure = start_failure_of(facts);
 
-                failed += !m->learner && m->silent && failure && host_has_usable_data(facts);
+                failed +=
+                        !m->learner && m->silent && (failure || is_only_stopped(facts)) && host_has_usable_data(facts);
         }
 
         return view_voters_alive(v) + failed > view_voters(v) / 2;
@@ -328,8 +333,8 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
 
         finding_message(f,
                         "member %s is not healthy: %s. See: dhetcd doctor. To put a new node in its place, use "
-                        "\"dhetcd replace\". If it is permanently lost: dhetcd remove %s",
-                        m->address, m->error ?: f->evidence, m->address);
+                        "\"dhetcd replace %s NEW\". If it is permanently lost: dhetcd remove %s",
+                        m->address, m->error ?: f->evidence, m->address, m->address);
 }
 
 void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *facts) {

@@ -87,6 +87,8 @@ class World(Operator):
         answer = super().type(host, command)
         if side and answer.code == 0:
             self.abandoned.append((side, time.time()))
+        if command == "dhetcd recover --all":  # it does not wait for the exchange that it starts
+            self.wait_recovered(self.on())
         self.jobs(answer.host)
         return answer
 
