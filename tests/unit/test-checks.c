@@ -100,6 +100,15 @@ static const struct {
           "rescue",
           false,
           { { "list", "'one member'" }, { "list_error", "'refused'" }, { M "health", "'no answer'" } } },
+        { "cluster-silent", /* the member only has to be started: no rescue */
+          NULL,
+          "refused",
+          "what each member answers",
+          false,
+          { { "list", "'one member'" },
+            { "list_error", "'refused'" },
+            { M "health", "'no answer'" },
+            { F "unit.active_state", "'inactive'" } } },
         { "cluster-silent", /* a majority answers: no rescue */
           NULL,
           "refused",

@@ -353,7 +353,7 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const 
         if (result.revision == 0)
                 return fail(reterr, -EACCES,
                             "the data of %s does not accept the root client's password, and the backup contains none "
-                            "that it accepts. Use an archive from \"dhetcd backup --export\", which contains the "
+                            "that it accepts. Use an archive from \"dhetcd backup --export=FILE\", which contains the "
                             "passwords of its time, or first write those passwords into the files %s/*/password",
                             b->path, DH_CLIENT_DIR);
 

@@ -234,8 +234,9 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
         else if (streq(place.state, "in-use") && !e->view->job.move_data_aside)
                 finding_add(e, h->address, NULL,
                             "the data directory %s/%s is not empty, so etcd would not join (see Troubleshooting on the "
-                            "vendor's page). Check its contents, or add the node with --move-data-aside",
-                            DH_ETCD_DATA_PARENT, id);
+                            "vendor's page). Check its contents, or add the node with --move-data-aside: dhetcd add "
+                            "--move-data-aside %s",
+                            DH_ETCD_DATA_PARENT, id, h->address);
 }
 
 void check_port_in_use(Examiner *e, const ViewHost *h) {
