@@ -27,7 +27,8 @@ connection learns from the other, so one host with an ssh key is enough.
 A host that has missed entries brings itself in line with the last one. Nothing else happens after a job has ended.
 
 - It completes or undoes the job that had locked it, and drops the lock.
-- If it is no longer a member, its etcd is stopped and disabled, and its data is moved aside.
+- If it is no longer a member, its etcd is stopped and disabled, and its data is moved aside. If it was left out, it gets
+  *initial-cluster-state: existing*, so that a later start founds no empty cluster.
 - Its client folders get the present endpoints and certificates. Their passwords and _cluster_id_ stay until the installer runs.
 
 A former member keeps asking at boot and by the timer, as long as the members accept its login. So its clients follow later changes of

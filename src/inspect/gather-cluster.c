@@ -150,6 +150,8 @@ static char *own_endpoint(const HostFacts *own) {
         char address[ADDRESS_MAX];
         uint16_t port;
 
+        if (own->left_by) /* whatever runs here does not show which cluster is the current one */
+                return NULL;
         if (!streq(own->unit.active_state, "active") && !streq(own->unit.active_state, "activating"))
                 return NULL;
         if (address_from_url(own->config.initial_advertise_peer_urls ?: "", address, &port) < 0 ||

@@ -198,11 +198,20 @@ static int plan_last_state(const HistoryEntry *last, PortablePlan *ret) {
         return 0;
 }
 
+/* In the state "new", whoever starts a member that was left out would found an empty cluster without passwords. */
+static json_t *config_values(const CatchUp *c, Work *w) {
+        _cleanup_free_ char *cluster = NULL;
+
+        if (!c->self->member)
+                return json_pack("{ss}", "initial-cluster-state", "existing");
+
+        cluster = work_initial_cluster(w, NULL);
+        return json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+}
+
 static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
-        _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
-        _cleanup_json_ json_t *values =
-                json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
+        _cleanup_json_ json_t *values = config_values(c, w);
         /* A host repeats the result of a step that it has made before, so each entry has a step of its own. */
         _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u", c->history->n);
         int r;
@@ -217,7 +226,9 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
 
-        const ConfigureRequest request = { .values = c->self->member ? values : NULL,
+        const ConfigureRequest request = { .values = c->self->member || (c->self->left_out && c->facts.has_config)
+                                                             ? values
+                                                             : NULL,
                                            .membership = &membership,
                                            .renew = true };
 

@@ -27,6 +27,7 @@ class FormerMember(ShortLife, LabCase):
         """It catches up twice, and its journal has the cluster ID mismatch of its return."""
         said = self.live("backup dh1; off dh3; restore dh1; on dh3; add dh1 dh4")
         self.assertNotIn("cluster-id-mismatch", said)
+        self.assertIn("initial-cluster-state: existing\n", self.lab.read("dh3", "/etc/etcd/dh/latest/config.yaml"))
 
 
 class JobOfFormerMember(ShortLife, LabCase):
