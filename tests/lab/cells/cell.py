@@ -73,8 +73,9 @@ class Cell:
                                                    new=self.lab.hosts[-1].address)
 
     def check_unlocked(self) -> None:
-        locked = [host.name for host in self.running() if host.path("/var/lib/dhetcd/host/lock.json").exists()]
-        need(not locked, f"{locked} stay locked")
+        """A host that was left out locks itself for a moment, to catch up."""
+        locks = [host.path("/var/lib/dhetcd/host/lock.json") for host in self.running()]
+        wait_until("no host is locked", lambda: not any(lock.exists() for lock in locks), 60, every=0.5)
 
     def check_as_before(self, answer: Answer, before: dict[Host, dict], wrote: bool) -> None:
         need(answer.state in (None, "refused", "rolled-back"), f"the job is {answer.state}")

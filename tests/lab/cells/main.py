@@ -62,7 +62,7 @@ def print_table(results: dict[str, str]) -> None:
 class Run:
     def __init__(self, args: argparse.Namespace) -> None:
         self.args, self.results, self.lock = args, recorded(args), threading.Lock()
-        self.preparing = threading.Lock()  # a new cluster must come up within the deadlines of the lab
+        self.preparing = threading.Lock()  # Lab.up() is not for several threads at once
         self.deadline = time.monotonic() + 60 * args.minutes
         cells = list(dict.fromkeys(cell for pattern in args.patterns for cell in fnmatch.filter(CELLS, pattern)))
         if args.cells:

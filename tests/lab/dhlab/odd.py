@@ -8,12 +8,12 @@ import json
 import os
 import typing
 
-from . import extras
+from . import paths
 from .client import Client
 from .errors import LabError
 from .grpc import field
 from .host import Host
-from .run import wait_until
+from .run import run, wait_until
 
 if typing.TYPE_CHECKING:
     from .lab import Lab
@@ -257,11 +257,10 @@ def old_data(s: Scene) -> None:
 @state(in_lives=False, words="clock", by_hand=f"rm {CLOCK}; systemctl daemon-reload; systemctl stop dhetcdd")
 def clock(s: Scene) -> None:
     """Containers share the kernel's clock, so it is an hour ahead for dhetcd and the vendor's scripts, not for etcd."""
-    extras.install(s.odd, "libfaketime")
-    library = s.sh("ls /usr/lib/*/faketime/libfaketimeMT.so.1").strip()
+    library = "/usr/lib/clock-ahead.so"
+    run(["cc", "-shared", "-fPIC", "-o", str(s.odd.path(library)), str(paths.HERE / "clock-ahead.c")])
     s.sh(f"mkdir -p $(dirname {CLOCK}); tee {CLOCK}; systemctl daemon-reload; systemctl stop dhetcdd",
-         text=f"[Service]\nEnvironment=LD_PRELOAD={library} FAKETIME=+1h DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1 "
-              "FAKETIME_DISABLE_SHM=1\n")
+         text=f"[Service]\nEnvironment=LD_PRELOAD={library}\n")
 
 
 # -- several at once ----------------------------------------------------------------------------
