@@ -26,13 +26,14 @@ static void test_every_plan_has_the_skeleton(void **state) {
 
                         assert_true(s->changes == 0 || (lock >= 0 && lock < i));
                         assert_true(!s->locks_all || i == lock);
+                        assert_true(!s->dispensable || (decide >= 0 && s->changes == 0));
                         assert_int_equal(s->point_of_no_return, s->happened != NULL);
                         if (s->point_of_no_return && decide < 0)
                                 decide = i;
                 }
                 assert_int_equal(verify >= 0, plan->verification != NULL);
                 if (lock < 0) {
-                        assert_int_equal(decide, -1);
+                        assert_true(decide < 0 || kind == &kind_abandon); /* which must pass the locks of stuck jobs */
                         continue;
                 }
 
@@ -43,7 +44,8 @@ static void test_every_plan_has_the_skeleton(void **state) {
                 }
                 assert_int_equal(place_of(plan, examine_apply), lock - 1);
                 assert_in_range(decide, lock + 1, unlock - 1);
-                if (kind != &kind_repair) /* it runs the checks before its last step, while it can still go back */
+                /* A repair runs the checks while it can still go back, and a deletion of old data changes no member. */
+                if (kind != &kind_repair && kind != &kind_prune_data)
                         assert_int_equal(verify, unlock - 1);
         }
 }
