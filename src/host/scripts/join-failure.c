@@ -33,10 +33,12 @@ static char *complaint_of(const char *line) {
 }
 
 static const char *way_out(const char *complaints) {
-        if (strstr(complaints, "bad certificate") || strstr(complaints, "certificate authentication failed"))
-                return ". A peer certificate is refused; if the members' config.yaml has allowed-cn or "
-                       "allowed-hostname, make the generator issue that name, or remove the key and restart each "
-                       "member";
+        /* With TLS 1.3, the member may have closed the connection before its alert is read. */
+        if (strstr(complaints, "bad certificate") || strstr(complaints, "certificate authentication failed") ||
+            strstr(complaints, "connection reset") || strstr(complaints, "broken pipe"))
+                return ". A peer certificate seems to be refused, and the members' journals say why. If their "
+                       "config.yaml has allowed-cn or allowed-hostname, make the generator issue that name, or remove "
+                       "the key and restart each member";
         if (strstr(complaints, "address already in use"))
                 return ". Stop the program that has this port on that host";
         if (strstr(complaints, "no such file or directory") || strstr(complaints, "permission denied"))

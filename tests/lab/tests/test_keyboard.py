@@ -85,7 +85,7 @@ class JoinFails(KeyboardCase):
     def test_etcd_has_the_last_word(self):
         self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-cn: [etcd-1]' {CONFIG}")
         self.sh("dh1", "systemctl restart dh-etcd")
-        self.fails("bad certificate", "allowed-cn")
+        self.fails("failed to get cluster response", "allowed-cn")
 
 
 class DailyUse(KeyboardCase):
