@@ -335,7 +335,7 @@ A verb refuses an option that it does not take, with exit code 2.
 	with this option it is refused instead (exit code 1).
 
 *--no-block*
-	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *doctor --fix*, *defrag*, *renew*, *install* and
+	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *prune-data*, *abandon*, *doctor --fix*, *defrag*, *renew*, *install* and
 	*grow*: print the job's ID, and do not wait for it to end. With *rollback* and *recover*: do not wait.
 
 *--restart=*_needed_|_always_
@@ -429,7 +429,7 @@ A verb refuses an option that it does not take, with exit code 2.
 	With *trust*: accept the key with this fingerprint, as *ssh-keygen -l* prints it, and no other, without asking.
 
 *--yes*
-	With *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore* and *rollback*: do not ask for confirmation. With *trust*: accept the
+	With *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore*, *abandon* and *rollback*: do not ask for confirmation. With *trust*: accept the
 	keys that the host offers; use this only if nobody can intercept the connection.
 
 *--list*
