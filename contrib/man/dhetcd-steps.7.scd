@@ -207,8 +207,8 @@ stopped first.
 
 Before *restore*, *rescue* and *renew* depend on a member's etcd, they start it in a private network that has the host's addresses. It
 is the program of *dh-etcd.service*, with that unit's user, groups and _Environment=_, with the member's _config.yaml_ and certificates,
-as a cluster of its own. It gets a copy of the data that it will have; in a renewal, a member that serves gets empty data. The root client logs in, has
-all data read and, except in a renewal, writes a key. The host's client folders are tried as their owners, and must work as they did
+as a cluster of its own. It gets a copy of the data that it will have; in a renewal, a member that serves gets empty data. The root client logs in, reads
+and, except in a renewal, writes a key. The host's client folders are tried as their owners, and must work as they did
 before the job. The peer port must accept the member's own certificate. *--force* leaves those two out.
 
 A failure ends the job before its point of no return, and quotes etcd. The whole log of a failed start is in the journal of

@@ -63,14 +63,45 @@ static int staging_open(const char *path, Staging *ret, char **reterr) {
         return 0;
 }
 
+/* syncfs() would also write the received backup, which is about to be deleted. */
+static int sync_entry(int at, const char *name, unsigned depth) {
+        _cleanup_close_ int fd = openat(at, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+        _cleanup_strv_ char **names = NULL;
+        struct stat st;
+        int r;
+
+        if (fd < 0 && errno == ELOOP) /* a link is synced with its directory */
+                return 0;
+        if (fd < 0 || fstat(fd, &st) < 0 || fsync(fd) < 0)
+                return -errno;
+        if (!S_ISDIR(st.st_mode))
+                return 0;
+        if (depth > DEPTH_MAX)
+                return -E2BIG;
+
+        r = list_directory(fd, SIZE_MAX, &names);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (entry, names) {
+                r = sync_entry(fd, *entry, depth + 1);
+                if (r < 0)
+                        return r;
+        }
+
+        return 0;
+}
+
 /* On disk first; then in place, where an empty directory is replaced and a full one is not. */
 static int staging_finish(const Staging *s, const char *path, char **reterr) {
         struct stat st;
+        int r;
 
         if (fstatat(s->fd, MADE, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISDIR(st.st_mode))
                 return fail(reterr, -ENOTDIR, "the data that was prepared for %s is not a directory", path);
-        if (syncfs(s->fd) < 0)
-                return fail(reterr, -errno, "%s cannot be written to the disk: %s", path, strerror(errno));
+        r = sync_entry(s->fd, MADE, 0);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written to the disk: %s", path, strerror(-r));
         if (renameat(s->fd, MADE, s->parent, s->name) < 0)
                 return fail(reterr, -errno, "%s cannot be put in place: %s", path, strerror(errno));
         if (fsync(s->fd) < 0 || fsync(s->parent) < 0)

@@ -139,14 +139,13 @@ int restore_program_command(const RestoreCommand *c, char ***ret) {
                 c->cluster,
                 "--initial-cluster-token",
                 c->token,
+                "--skip-hash-check",
                 NULL,
         };
         _cleanup_free_ char *bump = format("--bump-revision=%lld", (long long) c->bump);
         _cleanup_strv_ char **command = strv_copy((char *const *) always);
 
         if (!bump || !command)
-                return -ENOMEM;
-        if (!c->has_checksum && strv_append(&command, "--skip-hash-check") < 0)
                 return -ENOMEM;
         if (c->bump > 0 && (strv_append(&command, bump) < 0 || strv_append(&command, "--mark-compacted") < 0))
                 return -ENOMEM;

@@ -14,8 +14,8 @@ int restore_program_find(const char *const *directories, char **ret, char **rete
 bool restore_program_bumps(const char *program);
 
 typedef struct RestoreCommand {
-        const char *program, *snapshot;
-        bool has_checksum;
+        const char *program;
+        const char *snapshot;        /* backup_check() has verified it, so the program does not hash it again */
         const char *name, *peer_url; /* of this member */
         const char *cluster;         /* as initial-cluster */
         const char *token;           /* the IDs of cluster and members are hashed from it and their peer URLs */

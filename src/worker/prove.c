@@ -151,7 +151,7 @@ static int fail_with_output(const char *program, int status, char **reterr) {
         return fail(reterr, -EREMOTEIO, "%s fails with this backup; see: journalctl -e -u 'dhetcd-proof-*'", program);
 }
 
-static int restore_data(Proof *p, const char *snapshot, bool has_checksum, char **reterr) {
+static int restore_data(Proof *p, const char *snapshot, char **reterr) {
         _cleanup_strv_ char **command = NULL;
         _cleanup_free_ char *program = NULL;
         int r, status;
@@ -161,7 +161,6 @@ static int restore_data(Proof *p, const char *snapshot, bool has_checksum, char 
                 return r;
         r = restore_program_command(&(RestoreCommand){ .program = program,
                                                        .snapshot = snapshot,
-                                                       .has_checksum = has_checksum,
                                                        .name = "proof",
                                                        .peer_url = PEER_URL,
                                                        .cluster = "proof=" PEER_URL,
@@ -358,7 +357,7 @@ static int prove(Proof *p, ProofResult *result, char **reterr) {
         if (!result->sha256)
                 return -ENOMEM;
 
-        r = restore_data(p, p->request.file, b->has_checksum, reterr);
+        r = restore_data(p, p->request.file, reterr);
         if (r < 0)
                 return r;
         r = start_etcd(p, reterr);

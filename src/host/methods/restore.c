@@ -55,7 +55,6 @@ static int make_command(const Call *c, const Backup *b, char ***ret, char **rete
                 return r;
         return restore_program_command(&(RestoreCommand){ .program = program,
                                                           .snapshot = b->path,
-                                                          .has_checksum = b->has_checksum,
                                                           .name = config->name,
                                                           .peer_url = config->initial_advertise_peer_urls,
                                                           .cluster = c->request.restore.cluster,
