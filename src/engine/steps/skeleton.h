@@ -5,9 +5,9 @@
  *
  *      examine → lock → prepare → try → decide → finish → verify → unlock
  *
- * The engine has the only implementation of examine, lock, verify and unlock, and gate.h and trial.h for "try". A kind supplies
- * the steps between them. The name and the title of a step are parameters, since logs and programs know them. A kind
- * that changes no host has no lock. */
+ * The engine has the only implementation of examine, lock, verify and unlock, and gate.h and trial.h for "try". A
+ * kind supplies the steps between them. The name and the title of a step are parameters, since logs and programs know
+ * them. A kind that changes no host has no lock. */
 
 #include "examine.h"
 #include "lock.h"
