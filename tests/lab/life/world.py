@@ -85,6 +85,8 @@ class World(Operator):
             named = self.lab.host(ADDRESS.search(command)[0])
             side = self.member_list(named) | {named.name}
         answer = super().type(host, command)
+        if "auth-off " in answer.text:  # no event switches it off, and the writer cannot log in to such a cluster
+            raise LabError(f"a cluster without passwords serves: {answer.text}", host)
         if side and answer.code == 0:
             self.abandoned.append((side, time.time()))
         if command == "dhetcd recover --all":  # it does not wait for the exchange that it starts
