@@ -76,7 +76,7 @@ class Run(TreeCase):
         self.copy("tests/seed")
         self.write("contrib/install-deps", "#!/bin/sh\n")
         self.write("tests/lab/lab", "#!/bin/sh\n")
-        for name in ("model/run", "fuzz/run", "crash/run", "lab/run-tests", "lab/crash-matrix"):
+        for name in ("model/run", "fuzz/run", "crash/run", "lab/run-tests", "lab/crash-matrix", "lab/states"):
             self.program(name)
         for check in (TREE / "tests/check").iterdir():
             self.program(f"check/{check.name}")
@@ -94,9 +94,9 @@ class Run(TreeCase):
         self.program("model/run", "exit 77")
         said = self.call("tests/run", "--seed=7", *self.PARTS).splitlines()
         calls = self.calls()
-        self.assertEqual([call.split(" --jobs")[0] for call in calls[-7:]], [
+        self.assertEqual([call.split(" --jobs")[0] for call in calls[-8:]], [
             "model/run", "fuzz/run --seed 7", "check/packaging 9", "crash/run --seed 7", "check/analyzer",
-            "lab/run-tests --seed 7", "lab/crash-matrix --seed 7"])
+            "lab/run-tests --seed 7", "lab/crash-matrix --seed 7", "lab/states --seed 7"])
         self.assertEqual(len(calls), len(set(calls)))
         self.assertEqual(said[-2:], ["lab: 3 of 9 tests ran", f"{len(calls) - 1} passed, 0 failed, 1 skipped"])
 

@@ -39,6 +39,21 @@ static int status_of(Work *w, const Host *h, EtcdStatus *ret, char **reterr) {
         return check_identity(w, h, ret->cluster_id, reterr);
 }
 
+/* A new node may have taken the job over from the only member. That host stays fenced when it returns, but its etcd may
+ * be the only one that can answer. Returns that member, or NULL. */
+static Host *fenced_only_member(const Work *w) {
+        Host *found = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                if (h->joins > 0 || !host_is_member(h))
+                        continue;
+                if (!host_is_lost(h) || !streq(h->address, w->taken_over_from))
+                        return NULL;
+                found = h;
+        }
+        return found;
+}
+
 int cluster_leader(Work *w, Host **ret, char **reterr) {
         _cleanup_free_ char *last = NULL;
         uint64_t leader = 0;
@@ -61,6 +76,12 @@ int cluster_leader(Work *w, Host **ret, char **reterr) {
                 leader = s.leader;
         }
 
+        if (leader == 0 && fenced_only_member(w)) {
+                _cleanup_(etcd_status_done) EtcdStatus s = {};
+
+                if (status_of(w, fenced_only_member(w), &s, NULL) >= 0)
+                        leader = s.leader;
+        }
         if (leader == 0)
                 return fail(reterr, -EHOSTDOWN, "no member has a leader: %s", last ?: "none answered");
         *ret = work_find_member(w, leader);
@@ -118,6 +139,9 @@ int cluster_members(Work *w, EtcdMembers **ret, char **reterr) {
                         free(last);
                         last = TAKE_PTR(why);
                 }
+
+        if (fenced_only_member(w) && members_of(w, fenced_only_member(w), ret, NULL) >= 0)
+                return 0;
 
         return fail(reterr, result, "no member returns the member list: %s", error_text(last, result));
 }

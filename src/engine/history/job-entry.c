@@ -290,10 +290,23 @@ static int take_ended_job(const Work *w, HistoryEntry *e) {
 
         FOREACH_ITEM (from, &stuck.plan, hosts) {
                 const char *address = pool_text(&e->pool, from->address);
+                const Host *ours;
                 EntryHost *host;
 
-                if (!address || address_check(address) < 0 || work_find_host(w, address) || entry_find_host(e, address))
+                if (!address || address_check(address) < 0)
                         continue;
+
+                /* A former member that the stuck job was adding again has to leave once more. */
+                ours = work_find_host(w, address);
+                host = entry_find_host(e, address);
+                if (host && host->left_by && !streq(host->left_by, e->job) && !from->leaves &&
+                    (!ours || host_is_lost(ours))) {
+                        entry_set_left(e, host, /* left_out= */ true);
+                        host->missed = e->number;
+                }
+                if (ours || host)
+                        continue;
+
                 host = entry_add_host(e, address);
                 if (!host)
                         return -E2BIG;

@@ -36,5 +36,23 @@ class JobOfFormerMember(ShortLife, LabCase):
         self.assertRegex(said, r"dhetcd rollback .* -> 0 ")
 
 
+class TakeoverByLearner(ShortLife, LabCase):
+    lab_options = {**ShortLife.lab_options, "hosts": 2, "members": 1}
+
+    def test_the_only_member_returns(self):
+        said = self.live("same-ca; add dh1 dh2 at=run.start.applied cut=dh1; doctor dh2; on dh1")
+        self.assertRegex(said, r"--takeover .* -> 11 ")
+
+
+class EndedAddition(ShortLife, LabCase):
+    lab_options = {**ShortLife.lab_options, "hosts": 2, "members": 2}
+
+    def test_the_former_member_learns_of_it(self):
+        """At its first return, dhetcdd has never run on dh2."""
+        said = self.live("same-ca; off dh2; rescue dh1; backup dh1; on dh2; "
+                         "add dh1 dh2 at=run.start.after-intent cut=dh1; doctor dh2; on dh1; off dh2; restore dh1")
+        self.assertRegex(said, r"dhetcd restore \w+ \w+ -> 0 ")
+
+
 if __name__ == "__main__":
     unittest.main()
