@@ -32,9 +32,9 @@ static void give_history(Peer *p, bool quiet) {
 }
 
 static int list_rivals(Exchange *x, const Peer *p, char ***ret) {
-        FOREACH_PEER(other, x)
-        if (peers_are_rivals(p, other) && strv_append(ret, other->address) < 0)
-                return -ENOMEM;
+        FOREACH_PEER (other, x)
+                if (peers_are_rivals(p, other) && strv_append(ret, other->address) < 0)
+                        return -ENOMEM;
 
         STRV_FOREACH (address, p->status.state.rivals) {
                 const EntryHost *host = entry_find_host(&peer_goal(p)->last, *address);
@@ -92,11 +92,11 @@ static int tell_of_others(Exchange *x, Peer *p, bool quiet) {
 }
 
 int exchange_deliver(Exchange *x, bool quiet) {
-        FOREACH_PEER(p, x)
-        if (peer_answers(p) && !p->old)
-                give_history(p, quiet);
+        FOREACH_PEER (p, x)
+                if (peer_answers(p) && !p->old)
+                        give_history(p, quiet);
 
-        FOREACH_PEER(p, x) {
+        FOREACH_PEER (p, x) {
                 int r;
 
                 if (!peer_answers(p) || p->old)
@@ -120,16 +120,16 @@ static bool is_catching_up(const Peer *p) {
 static int exchange_await(Exchange *x) {
         uint64_t deadline = now_boot() + CATCH_UP_TIMEOUT;
 
-        FOREACH_PEER(p, x)
-        while (is_catching_up(p) && now_boot() < deadline) {
-                int r;
+        FOREACH_PEER (p, x)
+                while (is_catching_up(p) && now_boot() < deadline) {
+                        int r;
 
-                r = work_sleep(x->work, CATCH_UP_INTERVAL);
-                if (r < 0)
-                        return r;
+                        r = work_sleep(x->work, CATCH_UP_INTERVAL);
+                        if (r < 0)
+                                return r;
 
-                (void) refresh_status(p);
-        }
+                        (void) refresh_status(p);
+                }
         return 0;
 }
 
@@ -150,17 +150,17 @@ int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, 
                 return r;
 
         /* A side is judged as a whole, so nobody is stopped on the word of only some hosts. */
-        FOREACH_PEER(p, x)
-        if (p->expelled && !all)
-                return exchange_for_job(w, addresses, /* all= */ true, ret, reterr);
+        FOREACH_PEER (p, x)
+                if (p->expelled && !all)
+                        return exchange_for_job(w, addresses, /* all= */ true, ret, reterr);
 
         r = exchange_deliver(x, /* quiet= */ false);
         if (r < 0)
                 return r;
 
-        FOREACH_PEER(p, x)
-        if (is_catching_up(p))
-                work_progress(w, "%s is catching up with the cluster's history", p->address);
+        FOREACH_PEER (p, x)
+                if (is_catching_up(p))
+                        work_progress(w, "%s is catching up with the cluster's history", p->address);
         r = exchange_await(x);
         if (r < 0)
                 return r;

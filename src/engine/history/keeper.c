@@ -131,9 +131,9 @@ static bool look_after(Exchange *x, const EntryHost *host, Round *round) {
         const char *last = x->peers->status.last;
         Peer *p = exchange_find(x, host->address);
 
-        FOREACH_PEER(other, x)
-        if (streq(other->status.last, last) && !host_is_awaited(&other->status.state, host))
-                return true;
+        FOREACH_PEER (other, x)
+                if (streq(other->status.last, last) && !host_is_awaited(&other->status.state, host))
+                        return true;
 
         if (!p || p->held || is_off(p))
                 return false;
@@ -194,9 +194,9 @@ static int note_absent_members(Exchange *x, Round *round, char ***ret_served_wit
         if (!peer_knows_member(own, own->address) || own->expelled)
                 return 0;
 
-        FOREACH_PEER(p, x)
-        if (is_absent_member(x, p) && (strv_append(&absent, p->address) < 0 || watch(round, p) < 0))
-                return -ENOMEM;
+        FOREACH_PEER (p, x)
+                if (is_absent_member(x, p) && (strv_append(&absent, p->address) < 0 || watch(round, p) < 0))
+                        return -ENOMEM;
         if (!absent)
                 return 0;
 
@@ -217,11 +217,12 @@ static int note_absent_members(Exchange *x, Round *round, char ***ret_served_wit
 
 /* A host without an ssh key would never hear of the awaited ones by itself. */
 static void share_heard(Exchange *x, char *const *heard) {
-        FOREACH_PEER(p, x)
-        if (heard && !p->own && peer_answers(p) && streq(p->status.last, x->peers->status.last) &&
-            !streq(p->address, peer_goal(p)->last.host))
-                (void) (host_note_history(p->client, &(NoteHistoryRequest){ .expect = p->status.last, .heard = heard },
-                                          NULL) < 0);
+        FOREACH_PEER (p, x)
+                if (heard && !p->own && peer_answers(p) && streq(p->status.last, x->peers->status.last) &&
+                    !streq(p->address, peer_goal(p)->last.host))
+                        (void) (host_note_history(p->client,
+                                                  &(NoteHistoryRequest){ .expect = p->status.last, .heard = heard },
+                                                  NULL) < 0);
 }
 
 /* No job asks a former member, so it asks by the timer. It stops if the other hosts refuse its login. */
@@ -231,9 +232,9 @@ static bool follows_cluster(const Exchange *x) {
         if (!own->facts.has_config || peer_goal(own)->n == 0 || entry_has_member(&peer_goal(own)->last, own->address))
                 return false;
 
-        FOREACH_PEER(p, x)
-        if (!p->own && (peer_answers(p) || is_off(p)))
-                return true;
+        FOREACH_PEER (p, x)
+                if (!p->own && (peer_answers(p) || is_off(p)))
+                        return true;
         return false;
 }
 
@@ -278,9 +279,9 @@ static int run_round(Exchange *x, Round *round, char **reterr) {
         share_heard(x, heard);
 
         /* A decision that is not passed on yet may concern this host. */
-        FOREACH_PEER(p, x)
-        round->again |=
-                p->history.last.open && !p->history.last.back && !history_has(peer_goal(own), p->history.last.id);
+        FOREACH_PEER (p, x)
+                round->again |= p->history.last.open && !p->history.last.back &&
+                                !history_has(peer_goal(own), p->history.last.id);
         round->pending |= strv_length(own->status.state.rivals) > 0 || follows_cluster(x);
 
         const NoteHistoryRequest note = {
@@ -369,8 +370,8 @@ int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
                 STRV_FOREACH (address, round.watched)
                         if (!strv_contains(seen_off, *address) && strv_append(&seen_off, *address) < 0)
                                 return -ENOMEM;
-                FOREACH_PEER(p, x)
-                host_client_disconnect(p->client);
+                FOREACH_PEER (p, x)
+                        host_client_disconnect(p->client);
                 x->work->etcd = etcd_client_free(x->work->etcd);
 
                 r = wait_for_return(x->work, round.watched, pause);

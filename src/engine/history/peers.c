@@ -14,7 +14,7 @@ Exchange *exchange_free(Exchange *x) {
         if (!x)
                 return NULL;
 
-        FOREACH_PEER(p, x) {
+        FOREACH_PEER (p, x) {
                 host_client_free(p->client);
                 free(p->why);
                 history_status_done(&p->status);
@@ -27,9 +27,9 @@ Exchange *exchange_free(Exchange *x) {
 }
 
 Peer *exchange_find(Exchange *x, const char *address) {
-        FOREACH_PEER(p, x)
-        if (streq(p->address, address))
-                return p;
+        FOREACH_PEER (p, x)
+                if (streq(p->address, address))
+                        return p;
         return address_is_local(address) > 0 ? x->peers : NULL;
 }
 

@@ -25,8 +25,8 @@ static bool may_be_passed_on(const Exchange *x, const HistoryEntry *last) {
 
         FOREACH_ITEM (host, last, hosts)
                 members += host->member;
-        FOREACH_PEER(p, x)
-        informed += entry_has_member(last, p->address) && streq(p->status.last, last->id);
+        FOREACH_PEER (p, x)
+                informed += entry_has_member(last, p->address) && streq(p->status.last, last->id);
         return informed > members / 2;
 }
 
@@ -40,7 +40,7 @@ static bool is_member_in(const Peer *p, const History *h) {
 static const Peer *choose_source(const Exchange *x, const Peer *p) {
         const Peer *best = p;
 
-        FOREACH_PEER(other, x) {
+        FOREACH_PEER (other, x) {
                 const History *offer = &other->history;
                 Kinship kinship;
 
@@ -107,7 +107,7 @@ static bool is_listed_by_etcd(Exchange *x, const Peer *p) {
         if (current->last.open)
                 return false;
 
-        FOREACH_PEER(member, x) {
+        FOREACH_PEER (member, x) {
                 _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
                 _cleanup_free_ char *url = peer_client_url(member);
                 const EtcdMember *m;
@@ -160,13 +160,13 @@ static bool was_reported(const Exchange *x, const Peer *p, const EntryHost *self
                 if (entry_has_member(last, *rival))
                         return true;
 
-        FOREACH_PEER(other, x)
-        STRV_FOREACH (rival, other->status.state.rivals) {
-                const EntryHost *host = entry_find_host(last, *rival);
+        FOREACH_PEER (other, x)
+                STRV_FOREACH (rival, other->status.state.rivals) {
+                        const EntryHost *host = entry_find_host(last, *rival);
 
-                if (host && streq(host->left_by, self->left_by))
-                        return true;
-        }
+                        if (host && streq(host->left_by, self->left_by))
+                                return true;
+                }
         return false;
 }
 
@@ -196,13 +196,13 @@ static bool may_be_in_use(Exchange *x, const Peer *p, const EntryHost *self) {
                 return true;
         if (self->left_out && has_just_returned(x, p))
                 return false;
-if (!peer_has_quorum(x, p))
-return false;
+        if (!peer_has_quorum(x, p))
+                return false;
 
-/* A member whose leader the job has only just stopped needs an election timeout to notice. */
-if (p->source->history.last.open && work_sleep(x->work, LEADER_LOSS_TIMEOUT) >= 0)
-return peer_has_quorum(x, p);
-return true;
+        /* A member whose leader the job has only just stopped needs an election timeout to notice. */
+        if (p->source->history.last.open && work_sleep(x->work, LEADER_LOSS_TIMEOUT) >= 0)
+                return peer_has_quorum(x, p);
+        return true;
 }
 
 static void judge_peer(Exchange *x, Peer *p) {
@@ -235,7 +235,7 @@ static const char *left_out_by(const Peer *p) {
 }
 
 int exchange_judge(Exchange *x) {
-        FOREACH_PEER(p, x) {
+        FOREACH_PEER (p, x) {
                 if (!peer_answers(p))
                         continue;
                 p->source = choose_source(x, p);
@@ -243,10 +243,10 @@ int exchange_judge(Exchange *x) {
         }
 
         /* A member that has just been rebooted may be what the quorum of a side in use depends on. */
-        FOREACH_PEER(p, x)
-        FOREACH_PEER(other, x)
-        if (other->held && left_out_by(p) && streq(left_out_by(p), left_out_by(other)))
-                p->held = true;
+        FOREACH_PEER (p, x)
+                FOREACH_PEER (other, x)
+                        if (other->held && left_out_by(p) && streq(left_out_by(p), left_out_by(other)))
+                                p->held = true;
 
         x->work->etcd = etcd_client_free(x->work->etcd); /* an idle connection would delay a stop of etcd */
         return work_sleep(x->work, 0);

@@ -84,18 +84,18 @@ static int add_to_side(Exchange *x, const Peer *p, View *v) {
 }
 
 static int take_sides(Exchange *x, View *v) {
-        FOREACH_PEER(p, x)
-        FOREACH_PEER(other, x) {
-                int r;
+        FOREACH_PEER (p, x)
+                FOREACH_PEER (other, x) {
+                        int r;
 
-                if (!peers_are_rivals(p, other))
-                        continue;
-                r = add_to_side(x, p, v);
-                if (r < 0)
-                        return r;
+                        if (!peers_are_rivals(p, other))
+                                continue;
+                        r = add_to_side(x, p, v);
+                        if (r < 0)
+                                return r;
 
-                break;
-        }
+                        break;
+                }
         return 0;
 }
 
@@ -123,7 +123,7 @@ int view_gather_sides(Work *w, View *v, char **reterr) {
         if (r < 0)
                 return r;
 
-        FOREACH_PEER(p, x) {
+        FOREACH_PEER (p, x) {
                 const EntryHost *host = peer_in_entry(p, &peer_goal(p)->last);
                 ViewHost *h = p->own ? view_this_host(v) : view_host(v, p->address);
 

@@ -134,11 +134,12 @@ static int end_by_history(Work *w, const Recovery *how, char **reterr) {
 /* ---- a job that could make a second cluster ---- */
 
 static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, char **reterr) {
-        FOREACH_PEER(p, x)
-        if (!how->by_operator && peers_are_rivals(x->peers, p))
-                return fail(reterr, -EAGAIN,
-                            "%s has gone on as another cluster in the meantime. To choose one, see: dhetcd doctor",
-                            p->address);
+        FOREACH_PEER (p, x)
+                if (!how->by_operator && peers_are_rivals(x->peers, p))
+                        return fail(
+                                reterr, -EAGAIN,
+                                "%s has gone on as another cluster in the meantime. To choose one, see: dhetcd doctor",
+                                p->address);
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 const Peer *p = exchange_find(x, h->address);

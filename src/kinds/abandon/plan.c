@@ -46,9 +46,9 @@ static Peer *find_keeper(Exchange *x, const Peer *named) {
         if (!peer_answers(named))
                 return strv_contains(x->peers->status.state.rivals, named->address) ? x->peers : NULL;
 
-        FOREACH_PEER(p, x)
-        if (peers_are_rivals(p, named))
-                return p;
+        FOREACH_PEER (p, x)
+                if (peers_are_rivals(p, named))
+                        return p;
         return NULL;
 }
 
@@ -122,7 +122,7 @@ static int find_sides_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        FOREACH_PEER(p, x) {
+        FOREACH_PEER (p, x) {
                 if (!is_going(p, named, keeper))
                         continue;
                 if (strv_append(&going, p->address) < 0 ||
@@ -316,9 +316,9 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         Start starts[ELEMENTSOF(x->peers)];
         size_t n = 0;
 
-        FOREACH_PEER(p, x)
-        if (peer_answers(p) && entry_has_member(&peer_goal(keeper)->last, p->address))
-                starts[n++] = (Start){ w, x->peers->address, p };
+        FOREACH_PEER (p, x)
+                if (peer_answers(p) && entry_has_member(&peer_goal(keeper)->last, p->address))
+                        starts[n++] = (Start){ w, x->peers->address, p };
         run_in_parallel(run_start, starts, n, sizeof(Start));
 
         for (Start *s = starts; s < starts + n; s++) {

@@ -309,7 +309,7 @@ class UpgradeWhileWatching(HistoryCase, UpgradeCase):
         job = self.do(*self.command)
         self.upgrade("dh1")
         self.wait("the old watcher has gone",
-                  lambda: self.lab.exec("dh1", ["pgrep", "-f", "worker watch"], check=False).returncode)
+                  lambda: self.lab.exec("dh1", ["pgrep", "-f", "[w]orker watch"], check=False).returncode)
         self.wait("dh1 has a history", self.lab.host("dh1").path(HISTORY).exists)
         self.assertEqual([(c["job"], c["kind"], len(c["missed"])) for c in self.history()],
                          [(job, self.command[0], len(self.gone))])
