@@ -75,7 +75,7 @@ _snap/db_ has no checksum, and an archive of dhetcd 1.1 has none of its configur
 
 A _JOB_ that this host has no copy of is fetched from another. A _FILE_ may be compressed in any way that libarchive reads, and _-_ is
 standard input; both are for root only. Temporary copies are kept beside the nightly backups. All of this holds for *dhetcd
-restore* too, which also takes another host's copy if this host's is damaged. If only the configuration in an archive is damaged,
+restore* too, which also takes another host's copy of a nightly backup if this host's is damaged. If only the configuration in an archive is damaged,
 extract _etcd.snapshot_ with *tar*(1), and restore that.
 
 # SECURITY

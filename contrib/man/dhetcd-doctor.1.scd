@@ -170,4 +170,4 @@ on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-rescue*(1)
+*dhetcd*(1), *dhetcd-rescue*(1), *dhetcd-history*(7), *dhetcd-monitor*(8)

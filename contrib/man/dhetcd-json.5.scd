@@ -16,7 +16,7 @@ output stays empty after an invalid option.
 
 *show*, *add*, *remove*, *replace*, *backup*, *watch*, *rollback*, *recover* _JOB_, *rescue*, *doctor --fix*, *install*, *grow*
 	The result of *GetJob* in *org.dhetcd1*(5), at the end of the job except for *show*. The same holds for *rehearse*,
-	*restore*, *abandon*, *defrag* and *renew*. *show* adds the result of *GetChanges* as *changes* (null if the user may not see it).
+	*restore*, *abandon*, *prune-data*, *defrag* and *renew*. *show* adds the result of *GetChanges* as *changes* (null if the user may not see it).
 	*watch* prints null if no job is running. *doctor --fix* prints the findings if there is nothing to fix. *recover --all*
 	prints an array of such jobs.
 
@@ -58,7 +58,7 @@ output stays empty after an invalid option.
 
 *trust* _HOST_, *trust --remove* _HOST_
 	An object with *host*, *changed* (whether the file was changed) and the *keys* that are now trusted, each with *type* and
-	*fingerprint*. *trust --list* prints an array of objects with *host*, *type*, *fingerprint*, *is* and *file*.
+	*fingerprint*; for several hosts, an array of them. *trust --list* prints an array of objects with *host*, *type*, *fingerprint*, *is* and *file*.
 
 *cnf show*, *cnf check*, *cnf add* and *cnf remove*
 	An object with *path*, *nodes*, *host_key*, *generated* and *findings*; an array of the findings; an object with *path*, *changed*, *diff*

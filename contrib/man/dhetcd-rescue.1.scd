@@ -28,7 +28,7 @@ With the option, the rescue is an ordinary job: it appears in *list*, *watch*, *
 is recovered after a crash. It locks this host, and tries etcd on a copy in _/var/lib/dhetcd_ (*rescue-try*; see TRIALS in
 *dhetcd-steps*(7)). Damaged data, an expired certificate, a wrong password or a full database refuse the job there. Then it
 stops and disables *dh-etcd*, and moves the data directory to
-_DIRECTORY.dhetcd-JOB.rescue-data_, where it stays. A copy takes its place, or the backup is restored there as in
+_DIRECTORY.dhetcd-JOB.rescue-data_, where it stays until *dhetcd prune-data*. A copy takes its place, or the backup is restored there as in
 *dhetcd-restore*(1). Only this member is left in _initial-cluster_. With the member's own data, _force-new-cluster: true_ is
 set for one start and then removed again; the rest of _config.yaml_ is unchanged. Finally *dh-etcd* is enabled if it was
 before, restarted, and tested with a read and a write. Alarms are cleared.

@@ -69,7 +69,8 @@ The old data stays beside each data directory as _DIRECTORY.dhetcd-JOB.restore-s
 
 # MEMBERS THAT DO NOT ANSWER
 
-Such members are left out of the new cluster, and of every list of endpoints. If they are a majority, they may still serve
+Such members are left out of the new cluster, and of every list of endpoints. So are those of *--leave-out=*, whose etcd must not
+run. If they are a majority, they may still serve
 clients, so the restore is refused without *--others-are-off*.
 
 When one returns, its etcd is stopped and disabled, its data is kept, its client folders get the new endpoints, and a notification is
@@ -79,4 +80,4 @@ sent. If it may have been in use as a second cluster, a person decides instead; 
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-rescue*(1), *dhetcd-doctor*(1), *dhetcd.conf*(5)
+*dhetcd*(1), *dhetcd-backup*(1), *dhetcd-rescue*(1), *dhetcd-doctor*(1), *dhetcd.conf*(5)

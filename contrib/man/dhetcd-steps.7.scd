@@ -254,6 +254,16 @@ hosts must agree, and no backup is made.
 After *renew-gate* every host's history gets the decision, before a member is restarted or the old CA is dropped. A takeover that finds
 it completes the job; any other takeover of a renewal or a defragmentation rolls back.
 
+# DELETING OLD DATA
+
+*dhetcd prune-data* lists the folders that jobs have set aside (*prune-probe*), and locks the hosts (*lock*). *prune-decide* is the
+point of no return, and *prune* deletes them.
+
+# ENDING A SPLIT
+
+*dhetcd abandon* finds the two sides (*abandon-probe*). *abandon-decide*, the point of no return, records in the history which side
+stays. *abandon-stop* waits until the other side has stopped its members; see *dhetcd-history*(7).
+
 # OUTAGES
 
 The cluster takes no writes while a voter restarts that the quorum needs: one of one or two voters, or one of the two living voters of three.
@@ -326,4 +336,4 @@ become the leader transfers its leadership before it leaves the member list.
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-journal*(7), *dhetcd-add@.service*(8)
+*dhetcd*(1), *dhetcd-backup*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1), *dhetcd-journal*(7), *dhetcd-add@.service*(8)

@@ -14,7 +14,7 @@ dhetcd-worker, dhetcd.slice - does a job
 
 /usr/libexec/dhetcd/dhetcd-worker probe _REQUEST_
 
-/usr/libexec/dhetcd/dhetcd-worker prove _REQUEST_
+/usr/libexec/dhetcd/dhetcd-worker prove _DIRECTORY_
 
 /usr/libexec/dhetcd/dhetcd-worker checks
 
@@ -51,7 +51,7 @@ The worker does not reconnect if ssh refuses the login, or while this host is sh
 	Undoes a finished addition, for *dhetcd rollback*.
 
 *probe*
-	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can write nothing: *dhetcd cluster*, *dhetcd plan* and *dhetcd
+	The main process of *dhetcd-probe-*_ID_*.service*, in a sandbox that can change nothing of the installation: *dhetcd cluster*, *dhetcd plan* and *dhetcd
 	doctor*. _REQUEST_ is JSON; the answer is a line of JSON on standard output.
 
 *prove*

@@ -85,6 +85,9 @@ If a host is permanently lost:
 *dhetcd rescue*
 	is the last resort if the quorum is permanently lost; see *dhetcd-rescue*(1).
 
+*dhetcd abandon* _NODE_
+	gives up one side if lost members have returned as a second cluster; see *dhetcd-history*(7).
+
 # DESCRIPTION
 
 *dhetcd* asks the *dhetcdd*(8) of this host to run a job, such as the addition of etcd nodes, and shows the result. The job
@@ -148,7 +151,8 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	hosts and its rollback, the restarts and their reasons, the expected time and outage, and the known defects of this version
 	of etcd. "perhaps" marks what depends on the output of the vendor's generator. Times are estimates. Nothing is changed on
 	any host. The exit code is 1 if the job would be refused, and the first cause on each host is printed; it is 75 if the cause
-	is another running job. Needs *org.dhetcd1.inspect*.
+	is another running job. Needs *org.dhetcd1.inspect*. *plan restore*, *plan prune-data* and *plan abandon* do the same for
+	those verbs.
 
 *doctor*
 	Find problems of the cluster and its hosts, each with the command that fixes it. With *--fix*, a job fixes those that are
@@ -215,7 +219,7 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 *backup*
 	Save etcd's data on this host, with its configuration, client folders, package and _cluster.cnf_. Any member's host will do.
 	The cluster needs a leader, though this host need not reach it. No host is changed or locked. The backup's SHA-256 is
-	verified. The newest 7 backups are kept, regardless of their age (*KeepBackups=* in *dhetcd.conf*(5)). The job is refused if
+	verified. The newest 7 manual backups are kept, regardless of their age (*KeepBackups=* in *dhetcd.conf*(5)). The job is refused if
 	_/var/lib/dhetcd_, or *Directory=*, has too little space. Needs *org.dhetcd1.backup*.
 
 	For a nightly backup, run *systemctl enable --now dhetcd-backup.timer* on the members' hosts. See *dhetcd-backup*(1).
@@ -224,11 +228,11 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	List the backups of this host and of the members' hosts, oldest first. *dhetcd restore* _JOB_ restores one.
 
 *backup --export=*_FILE_ [_JOB_]
-	Make a backup, or take that of _JOB_, and write it as one tar archive, which is all that *dhetcd restore* needs. _-_ is
+	Make a backup, or take this host's copy of that of _JOB_, and write it as one tar archive, which is all that *dhetcd restore* needs. _-_ is
 	standard output. The archive contains keys and passwords and is not encrypted, so only root may export.
 
 *backup --verify* [_BACKUP_]
-	Restore a job's backup or a file, by default the newest backup, into a throwaway etcd without a network, and log in with the
+	Restore a job's backup or a file, by default this host's newest good backup, into a throwaway etcd without a network, and log in with the
 	backup's passwords. The cluster is not touched. A backup that fails no longer counts as good for *doctor* and the metrics.
 
 *restore* _BACKUP_ [_JOB_]
@@ -416,7 +420,7 @@ A verb refuses an option that it does not take, with exit code 2.
 	With *rescue*: carry out the rescue. Without this option, only the plan is shown.
 
 *--from-snapshot=*_JOB_|_FILE_
-	With *rescue*: instead of using this member's own data, restore the backup of a job of this host, or a file that *restore*
+	With *rescue*: instead of using this member's own data, restore a job's backup from any member's host, or a file that *restore*
 	would accept. The backup is first verified in a throwaway etcd. A file must not change until it is restored.
 
 *--others-are-off*
@@ -562,5 +566,5 @@ is left out.
 
 # SEE ALSO
 
-*dhetcd-doctor*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1), *dhetcd-install*(1), *dhetcd-json*(5), *dhetcd.conf*(5), *org.dhetcd1*(5),
-*dhetcd-steps*(7), *dhetcd-journal*(7), *dhetcdd*(8), *dhetcd-add@.service*(8), *dhetcd-worker*(8)
+*dhetcd-backup*(1), *dhetcd-doctor*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1), *dhetcd-install*(1), *dhetcd-json*(5), *dhetcd.conf*(5), *org.dhetcd1*(5),
+*dhetcd-steps*(7), *dhetcd-history*(7), *dhetcd-journal*(7), *dhetcdd*(8), *dhetcd-monitor*(8), *dhetcd-add@.service*(8), *dhetcd-worker*(8)

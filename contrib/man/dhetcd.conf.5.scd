@@ -109,7 +109,7 @@ login shell before the connection is established is ignored.
 # [BACKUP]
 
 *Directory=*
-	An existing directory, usually on another file system, in which backups are kept as _JOB/etcd.snapshot_ and _JOB/configuration.tar_. They
+	An existing directory that only root can write, usually on another file system, in which backups are kept as _JOB/etcd.snapshot_ and _JOB/configuration.tar_. They
 	hold keys and passwords. Those of expired jobs are removed at the next backup; what another installation has left there stays. Empty, the
 	default: in _/var/lib/dhetcd_.
 
@@ -163,7 +163,7 @@ login shell before the connection is established is ignored.
 
 *Answer=*
 	A part of a script's question, " => ", and the line that is typed in reply: "Answer=Overwrite the package? => y". An empty
-	answer is the Enter key. For a secret, "file:_PATH_" stands for the first line of a file that only root can change. Answers are
+	answer is the Enter key. For a secret, "file:_PATH_" stands for the first line of a file that only root can change; give it mode 0600. Answers are
 	not logged. A question without an answer reads the end of the input, and is shown with the script's output. A script that
 	keeps asking is stopped. Read on the host concerned. Default: none.
 

@@ -131,8 +131,8 @@ Each record carries the version of its format. One that is damaged, or of a newe
 
 # REMOVAL
 
-The package cannot be removed while a job is unfinished or has locked this host. Removing it also removes this host's
-schedules and _dhetcd.prom_. Settings, keys and records (_/etc/dhetcd_, _/var/lib/dhetcd_, _/var/lib/dhetcd-ssh_) stay until
+The package cannot be removed while a job is unfinished or has locked this host, or while a host that has missed a job is awaited.
+Removing it also removes this host's schedules and metrics, and disables its timers. Settings, keys and records (_/etc/dhetcd_, _/var/lib/dhetcd_, _/var/lib/dhetcd-ssh_) stay until
 the Debian package is purged. RPM has no purge, so they stay until they are removed by hand; an edited _dhetcd.conf_ becomes
 _dhetcd.conf.rpmsave_. A purge also deletes the private key in _/etc/dhetcd/ssh_, but not its entries in other hosts'
 _authorized_keys_. The user and the group always stay.
@@ -152,6 +152,9 @@ _/var/lib/dhetcd/jobs/JOB/job.json_
 
 _/var/lib/dhetcd/jobs/JOB/open_
 	Exists while the job is queued, running or stuck.
+
+_/var/lib/dhetcd/backups_
+	Nightly backups and their copies; see *dhetcd-backup*(1).
 
 _/var/lib/dhetcd/history.jsonl_
 	The cluster's history; see *dhetcd-history*(7).
@@ -200,7 +203,8 @@ _/etc/dhetcd/dhetcd.conf_
 	Give every member the data of a backup or delete data that was set aside, and cancel that again. Details: *nodes* (this host), *kind*. The group _dhetcd_ does not have it.
 
 *org.dhetcd1.rescue*
-	Make this member a cluster of its own where the quorum is lost, and cancel that again. Details: *nodes* (this host), *job* (the stuck one that it
+	Make this member a cluster of its own where the quorum is lost, or abandon a side of a split, and cancel that again. Details:
+	*nodes* (this host, or the abandoned member), *job* (the stuck one that it
 	ends, or "").
 
 *org.dhetcd1.repair*
@@ -215,7 +219,7 @@ _/etc/dhetcd/dhetcd.conf_
 	Schedule a job, and unschedule it. Details: *nodes*, *on*.
 
 *org.dhetcd1.inspect*
-	Read without changing anything: *dhetcd cluster*, *plan*, *doctor*, the files that a job has changed, and the facts that a
+	Read without changing anything: *dhetcd cluster*, *plan*, *doctor*, *history*, *backup --list*, the files that a job has changed, and the facts that a
 	worker reads on each host.
 
 *org.dhetcd1.host-manage*
@@ -238,7 +242,7 @@ _/usr/share/doc/dhetcd/installing.md_.
 
 The group *dhetcd* is empty at first. On the host where jobs are started, its members may add, rehearse, cancel, roll back,
 schedule, back up and install, with *dhetcd* and with *systemctl start dhetcd-add@*_ADDRESS_. They may not remove, replace,
-restore, rescue, repair, defragment or renew. To follow a job, they also need to read the journal:
+restore, rescue, abandon, delete old data, repair, defragment or renew. To follow a job, they also need to read the journal:
 
 	usermod -aG dhetcd,systemd-journal USER
 

@@ -13,9 +13,9 @@ host's queue of jobs, and is described here. *org.dhetcd1.Host* is internal and 
 # METHODS
 
 *StartJob*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ job)
-	Requests a job. _kind_ is "add", "grow", "remove", "replace", "backup", "install", "rescue", "restore", "defrag" or "renew",
-	which do what the verbs of *dhetcd*(1) do; or "repair", for *doctor --fix*. _nodes_ is 1 to 16 distinct addresses of other
-	hosts for "add" and "grow", one address for "remove" and "replace", and empty for the others. _flags_ must be 0. Nothing is
+	Requests a job. _kind_ is "add", "grow", "remove", "replace", "backup", "install", "rescue", "restore", "abandon",
+	"prune-data", "defrag" or "renew", which do what the verbs of *dhetcd*(1) do; or "repair", for *doctor --fix*. _nodes_ is 1 to 16 distinct addresses of other
+	hosts for "add" and "grow", one address for "remove", "replace" and "abandon", and empty for the others. _flags_ must be 0. Nothing is
 	changed before the method returns. While another job is running or queued, "add" and "backup" wait, and most other kinds are
 	refused with *Busy*. An option that the kind does not have is refused.
 
@@ -46,12 +46,12 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	Of "defrag" and "renew", which take no nodes, and do what the verbs and options of these names do:
 
 	*compact* (b, false; of "defrag")++
-*first-phase*, *continue*, *drop-names*, *partial* (b, false; of "renew")++
+*first-phase*, *continue*, *start-over*, *drop-names*, *partial* (b, false; of "renew")++
 *force* (b, false)
 
 	Of "restore", which does what *dhetcd restore* does (polkit: *org.dhetcd1.restore*):
 
-	*from-snapshot* (s): a job of this host or, for root, the absolute path of a backup++
+	*from-snapshot* (s): the ID of a backup on any member's host or, for root, the absolute path of a backup++
 *job* (s): the stuck job that ends with the restore++
 *others-are-off*, *without-authentication*, *force* (b, false)++
 *leave-out* (s)
@@ -64,18 +64,18 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 
 	*reason* (s): "nightly" or "export"; see *dhetcd-backup*(1)
 
-	"abandon" takes one node and no options (polkit: *org.dhetcd1.rescue*). "renew" also takes *start-over* (_b_).
+	"abandon" takes one node and no options (polkit: *org.dhetcd1.rescue*).
 
 	Of "verify-backup", which does what *dhetcd backup --verify* does (polkit: *org.dhetcd1.backup*):
 
-	*from-snapshot* (s): as above; by default the newest backup
+	*from-snapshot* (s): as above; by default this host's newest good backup
 
 	Of "rescue":
 
 	*yes-i-lose-quorum* (b, false): without it the job ends as "refused", and its lines in the journal are the plan++
 *compact*, *without-authentication* (b, false)++
 *job* (s): the stuck job that has locked this host and ends with the rescue++
-*from-snapshot* (s): a job of this host, or the absolute path of a snapshot of etcd
+*from-snapshot* (s): as for "restore"
 
 	polkit: *org.dhetcd1.add-node*, *org.dhetcd1.install* ("grow", too), *org.dhetcd1.remove-node*, *org.dhetcd1.backup*, *org.dhetcd1.defrag*, *org.dhetcd1.renew*, *org.dhetcd1.replace-node*, *org.dhetcd1.rescue* or *org.dhetcd1.repair*
 
@@ -84,10 +84,10 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 	has no etcd root client. The result also has etcd's *cluster_id*, the *fault_tolerance* of the voters that are connected to
 	each other, and *foreign_endpoints*: those of the root client at which another cluster answers. *login_refused* is true if etcd
 	rejects the root client. A member that answers has *certificate_expires_usec* of its client port, or null. The query runs in a sandbox
-	that can write nothing. polkit: *org.dhetcd1.inspect*
+	that can change nothing of the installation. polkit: *org.dhetcd1.inspect*
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
-	Returns what *StartJob* would do with the same arguments, for "add", "remove", "replace", "restore", "defrag", "prune-data" and "renew":
+	Returns what *StartJob* would do with the same arguments, for "add", "remove", "replace", "restore", "abandon", "defrag", "prune-data" and "renew":
 	*cluster* as above, *nodes*, *refused*, *cause* (or null) and *hazards*; unless the job would be refused, also *steps*,
 	*seconds*, *outage_seconds* and *members_after*. Nothing is changed on any host. polkit: *org.dhetcd1.inspect*
 
