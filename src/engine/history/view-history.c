@@ -96,6 +96,10 @@ static int take_sides(Exchange *x, View *v) {
 
                         break;
                 }
+
+        /* Every host names a side by the same member. */
+        for (size_t i = 0; i < v->n_sides; i++)
+                strv_sort(v->sides[i].members);
         return 0;
 }
 
