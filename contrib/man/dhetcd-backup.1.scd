@@ -27,7 +27,8 @@ The service runs *dhetcd backup --nightly*, a job of four steps. Any other backu
 
 *prove*
 	Verifies the backup. If that fails, the job fails, no copy is made, and no verified backup is pruned. If the backup has at
-	most half of the last night's keys, the job and the doctor warn, and the earlier backup is held.
+	most half of the last night's keys, the earlier backup is held. The job and the doctor warn until the keys are back, for at
+	most a week. Another installation's backup, or one dated more than a day ahead, is listed but never counts as the newest.
 
 *copy*
 	Sends the backup over ssh to one member's host after the other, until *Copies=* have it. A host that is off, has an older

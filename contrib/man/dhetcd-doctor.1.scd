@@ -29,7 +29,8 @@ the exit code. The job is refused while another one is running or queued. Needs 
 
 With *--json=*, the output is an array of objects with *id*, *severity* ("error": it does not work; "warning": it will stop
 working; "note": for information), *host* (or null), *cause*, *evidence*, *command*, *where* (the host to run the command
-on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
+on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)). Where a host can have several findings with one ID, *subject* tells
+them apart.
 
 *host-silent*
 	A host cannot be examined. The evidence has ssh's own message.
@@ -144,6 +145,9 @@ on; null for this one), *fixable* and *next* (see *dhetcd-json*(5)).
 
 *backup-keys-fell*
 	The last nightly backup has at most half the keys of the one before it, which is kept.
+
+*backup-incomplete*
+	The last nightly backup lacks the configuration and the passwords, which reinstalled hosts need.
 
 *backup-unverified*, *backup-not-copied*
 	No backup is verified, or none of the last two nights; the last one is on one host only. These and the next two are looked

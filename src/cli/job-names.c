@@ -5,6 +5,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "cli.h"
+#include "cli/verbs/backup-verbs.h"
 #include "kinds/kinds.h"
 
 #define ABBREVIATION_MIN 4U
@@ -24,9 +25,10 @@ static int add_match(char ***matches, const char *word, const char *id) {
         return strv_append(matches, id);
 }
 
-static int find_matches(const char *word, char ***matches) {
+static int find_matches(const char *word, bool is_backup, char ***matches) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(job_list_done) JobList jobs = {};
+        _cleanup_(catalog_done) Catalog catalog = {};
         int k;
 
         k = client_open(&bus);
@@ -40,6 +42,14 @@ static int find_matches(const char *word, char ***matches) {
         FOREACH_ITEM (job, &jobs, items)
                 if (add_match(matches, word, job->job) < 0)
                         return client_fail(-ENOMEM);
+
+        /* A backup may be another host's, and may have outlived its job's record. */
+        if (!is_backup || backup_catalog(bus, &catalog, NULL) < 0)
+                return EXIT_DONE;
+
+        FOREACH_ITEM (backup, &catalog, backups)
+                if (add_match(matches, word, backup->about.job) < 0)
+                        return client_fail(-ENOMEM);
         return EXIT_DONE;
 }
 
@@ -50,7 +60,7 @@ static int expand(char **word, bool is_backup) {
         if (!*word || !is_abbreviation(*word) || (is_backup && path_exists(*word) > 0))
                 return EXIT_DONE;
 
-        k = find_matches(*word, &matches);
+        k = find_matches(*word, is_backup, &matches);
         if (k != EXIT_DONE || !matches)
                 return k;
 

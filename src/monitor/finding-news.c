@@ -13,7 +13,8 @@ DEFINE_RECORD(Reported, reported,
 /* The evidence is no part of a finding's identity: it has figures that change all the time. */
 static bool has_finding(const FindingRecord *list, size_t n, const FindingRecord *f) {
         for (size_t i = 0; i < n; i++)
-                if (streq(list[i].id, f->id) && streq(list[i].host, f->host) && streq(list[i].severity, f->severity))
+                if (streq(list[i].id, f->id) && streq(list[i].host, f->host) && streq(list[i].subject, f->subject) &&
+                    streq(list[i].severity, f->severity))
                         return true;
         return false;
 }
@@ -24,6 +25,10 @@ static bool was_looked_for(const DoctorAnswer *now, const FindingRecord *f) {
                 return true;
         if (!now->figures)
                 return false;
+        FOREACH_ITEM (other, now, findings)
+                if (streq(other->id, "cluster-silent") ||
+                    (streq(other->id, "voter-silent") && streq(other->host, f->host)))
+                        return false;
         if (f->host)
                 return !strv_contains(now->figures->silent_hosts, f->host);
         if (strncmp(f->id ?: "", "backup-", strlen("backup-")) == 0 || streq(f->id, "single-job-host"))

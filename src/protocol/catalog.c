@@ -25,7 +25,8 @@ DEFINE_RECORD(StoredBackup, stored_backup,
         FIELD_RECORD(about, backup_description, .required = true),
         FIELD(path, .required = true),
         FIELD(age_usec),
-        FIELD(has_configuration));
+        FIELD(has_configuration),
+        FIELD(stray));
 
 DEFINE_RECORD(StoredBackups, stored_backups,
         FIELD_LIST(items, stored_backup, .key = "backups"),
@@ -69,7 +70,7 @@ StoredBackup *stored_backups_find(const StoredBackups *list, const char *job) {
 
 const StoredBackup *stored_backups_newest(const StoredBackups *list, bool (*wanted)(const BackupDescription *d)) {
         for (size_t i = list->n_items; i > 0; i--)
-                if (wanted(&list->items[i - 1].about))
+                if (!list->items[i - 1].stray && wanted(&list->items[i - 1].about))
                         return list->items + i - 1;
         return NULL;
 }

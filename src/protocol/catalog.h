@@ -25,7 +25,7 @@ typedef struct BackupDescription {
         uint64_t bytes;
         const char *sha256;
         bool verified, damaged;
-        const char *fell_from; /* the nightly backup before this one, if that has at least twice the keys */
+        const char *fell_from; /* a nightly backup of the week before, which has at least twice the keys */
         bool held;             /* the keys fell after this backup, so it is never pruned */
 } BackupDescription;
 DECLARE_RECORD(BackupDescription, backup_description);
@@ -40,6 +40,7 @@ typedef struct StoredBackup {
         const char *path;  /* of its etcd.snapshot */
         uint64_t age_usec; /* for how long the host has had it, by that host's own clock */
         bool has_configuration;
+        bool stray; /* it is another installation's, or dated more than a day ahead of the host's clock */
 } StoredBackup;
 DECLARE_RECORD_PART(StoredBackup, stored_backup);
 
@@ -52,7 +53,7 @@ typedef struct StoredBackups {
 } StoredBackups;
 DECLARE_RECORD(StoredBackups, stored_backups);
 
-/* Both return NULL if there is none. */
+/* Both return NULL if there is none. A stray backup is never the newest. */
 StoredBackup *stored_backups_find(const StoredBackups *list, const char *job);
 const StoredBackup *stored_backups_newest(const StoredBackups *list, bool (*wanted)(const BackupDescription *d));
 

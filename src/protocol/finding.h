@@ -19,7 +19,8 @@ DECLARE_RECORD(FindingFix, finding_fix);
 typedef struct FindingRecord {
         Pool *pool;
         const char *id, *severity;
-        const char *host; /* NULL: it is about the cluster */
+        const char *host;    /* NULL: it is about the cluster */
+        const char *subject; /* such as a folder, if a host can have several findings with this ID */
         const char *cause, *evidence;
         const char *command, *where; /* NULL: there is no command; it is for this host */
         bool fixable;

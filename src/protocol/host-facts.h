@@ -43,6 +43,7 @@ typedef struct NightFacts {
         unsigned copies_wanted;
         uint64_t verified_usec;              /* of its newest verified backup; 0: it has none */
         const BackupDescription *last_night; /* its newest verified nightly backup, or NULL */
+        bool data_only;                      /* that backup lacks the configuration */
 } NightFacts;
 DECLARE_RECORD_PART(NightFacts, night_facts);
 
@@ -127,8 +128,10 @@ typedef struct HostFacts {
                 const char *program;              /* that it starts */
                 bool job;                         /* one is queued, or under way */
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
-                char *const *dependents;          /* the active units that systemd stops with it */
-                bool blocked;                     /* START_BLOCK_PATH exists */
+                uint64_t
+                        served_usec; /* for how long it was active, if its process has since exited by itself with status 0 */
+                char *const *dependents; /* the active units that systemd stops with it */
+                bool blocked;            /* START_BLOCK_PATH exists */
         } unit;
         struct {
                 const char *exempt; /* HTTPS_PROXY is set for dh-etcd, and NO_PROXY is this; NULL: it is not set */

@@ -23,6 +23,7 @@ typedef struct UnitState {
         int32_t exec_main_status;
         uint64_t started_usec,
                 ready_usec; /* CLOCK_REALTIME: of its main process, and when it became active; 0: never */
+        uint64_t left_usec; /* when it last ceased to be active */
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
         char *user;         /* of a service: its User=, which is "" for root */
         char *group;        /* its Group=, or "" */

@@ -21,6 +21,10 @@ static void assert_news(const Reported *before, FindingRecord *found, const Doct
 }
 
 static void test_once(void **state) {
+        FindingRecord elsewhere = room;
+
+        elsewhere.subject = "/srv";
+        assert_news(&told, &elsewhere, &quiet, "Problem", 1);
         assert_news(&nothing, &room, &quiet, "Problem: No room (room-low on 10.0.0.2)\n", 1);
         assert_news(&told, &room, &quiet, NULL, 1);
         assert_news(&told, NULL, &quiet, "Resolved: No room", 0);
@@ -30,6 +34,7 @@ static void test_once(void **state) {
 static void test_unknown_is_not_gone(void **state) {
         assert_news(&told, NULL, &(DoctorFigures){ .silent_hosts = (char *[]){ (char *) room.host, NULL } }, NULL, 1);
         assert_news(&told, &(FindingRecord){ .id = DOCTOR_FAILED }, NULL, "Problem", 2);
+        assert_news(&told, &(FindingRecord){ .id = "cluster-silent" }, &quiet, "Problem", 2);
 }
 
 static void test_during_a_job(void **state) {

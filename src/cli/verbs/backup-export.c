@@ -13,6 +13,7 @@
 #include "basic/names.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
+#include "cli/waiting.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
 #include "protocol/job-kind.h"
@@ -102,11 +103,24 @@ static int write_to_file(const Backup *b, char **reterr) {
         return r;
 }
 
+static int check_and_write(Backup *b, char **reterr) {
+        int r;
+
+        r = backup_check(b, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        if (to_stdout())
+                return write_to_stdout(b, reterr);
+        return write_to_file(b, reterr);
+}
+
 static int export_job(const char *job, char **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(backup_freep) Backup *b = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         StoredBackup stored;
+        Waiting *waiting;
         int r;
 
         r = config_load_lenient(NULL, &config);
@@ -128,11 +142,10 @@ static int export_job(const char *job, char **reterr) {
                         reterr, -ENODATA,
                         "the backup of job %s has only etcd's data. Copy %s, or omit the job to export a new backup",
                         job, stored.path);
-        r = backup_check(b, NULL, reterr);
-        if (r < 0)
-                return r;
 
-        r = to_stdout() ? write_to_stdout(b, reterr) : write_to_file(b, reterr);
+        waiting = waiting_begin("Writing the archive");
+        r = check_and_write(b, reterr);
+        waiting_end(waiting);
         if (r < 0)
                 return r;
 

@@ -142,21 +142,27 @@ static int show_backup_rows(BackupRows *rows) {
         return k;
 }
 
+int backup_catalog(sd_bus *bus, Catalog *ret, char **reterr) {
+        Waiting *waiting = waiting_begin("Asking the hosts for their backups");
+        int r;
+
+        r = manager_call(bus, "ListBackups", CATALOG_TIMEOUT, catalog_type(), ret, reterr);
+        waiting_end(waiting);
+        return r;
+}
+
 int backup_list_verb(sd_bus *bus) {
         _cleanup_(backup_rows_done) BackupRows rows = {};
         _cleanup_(catalog_done) Catalog catalog = {};
         _cleanup_(job_list_done) JobList jobs = {};
         _cleanup_free_ char *why = NULL;
-        Waiting *waiting;
         int k, r;
 
         k = client_list_jobs(bus, &jobs, NULL);
         if (k != EXIT_DONE)
                 return k;
 
-        waiting = waiting_begin("Asking the hosts for their backups");
-        r = manager_call(bus, "ListBackups", CATALOG_TIMEOUT, catalog_type(), &catalog, &why);
-        waiting_end(waiting);
+        r = backup_catalog(bus, &catalog, &why);
         if (r < 0)
                 say_missing("Only the backups that this host's jobs have recorded are listed", error_text(why, r));
         FOREACH_ITEM (h, &catalog, hosts)

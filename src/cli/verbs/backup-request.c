@@ -9,6 +9,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "cli/waiting.h"
 #include "disk/backup/backup-store.h"
 #include "disk/backup/scratch-file.h"
 #include "protocol/job-kind.h"
@@ -78,7 +79,9 @@ static int request_stream(const char *name) {
                 return EXIT_FAILED;
         }
 
+        Waiting *waiting = waiting_begin("Reading the backup");
         r = spool_stream(name, &why);
+        waiting_end(waiting);
         if (r < 0) {
                 fprintf(stderr, "dhetcd: The backup cannot be read: %s\n", error_text(why, r));
                 return EXIT_FAILED;

@@ -5,6 +5,8 @@
 
 #include <systemd/sd-bus.h>
 
+#include "protocol/catalog.h"
+
 /* Puts a job's ID or a file into the request, as the backup that the job is about. */
 int request_backup(const char *name);
 
@@ -16,3 +18,6 @@ int backup_export_verb(const char *job);
 
 /* backup-list.c: dhetcd backup --list */
 int backup_list_verb(sd_bus *bus);
+
+/* Asks all hosts for their backups. Returns a negative errno, unlike the verbs. */
+int backup_catalog(sd_bus *bus, Catalog *ret, char **reterr);

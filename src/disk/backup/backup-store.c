@@ -20,6 +20,7 @@
 #define DESCRIPTION "description.json"
 #define PARTIAL ".partial-"
 #define PARTIAL_SECONDS 3600 /* a younger partial folder may be in use, also by a host that shares the directory */
+#define AHEAD_MAX (24 * 3600 * USEC_PER_SEC)
 #define NAMES_MAX 100000U
 
 /* dhetcd 1.1 marks the result of a verification in the job's folder. */
@@ -172,6 +173,21 @@ static int compare_by_moment(const void *first, const void *second) {
         return a->about.usec < b->about.usec ? -1 : 1;
 }
 
+const char *backup_store_cluster_id(Pool **pool) {
+        const char *real = pool_take(pool, realpath(DH_ETCD_LATEST, NULL));
+
+        return real ? strrchr(real, '/') + 1 : NULL;
+}
+
+/* Installations may share a directory. Neither their backups nor a wrong date may hide that the nights have stopped. */
+static void mark_strays(StoredBackups *all) {
+        const char *own = backup_store_cluster_id(&all->pool);
+
+        FOREACH_ITEM (b, all, items)
+                b->stray = b->about.usec > now_real() + AHEAD_MAX ||
+                           (own && b->about.cluster_id && !streq(own, b->about.cluster_id));
+}
+
 int backup_store_list(const BackupStore *s, StoredBackups *ret) {
         _cleanup_free_ char *jobs = format("%s/jobs", s->state_dir), *backups = format("%s/backups", s->state_dir);
         const char *const places[] = { jobs, backups, s->directory };
@@ -202,19 +218,22 @@ int backup_store_list(const BackupStore *s, StoredBackups *ret) {
                 ret->n_items++;
         }
         qsort(ret->items, ret->n_items, sizeof(StoredBackup), compare_by_moment);
+        mark_strays(ret);
         return 0;
 }
 
 bool backup_store_is_last_verified(const BackupStore *s, const char *job) {
         _cleanup_(stored_backups_done) StoredBackups all = {};
         _cleanup_(pool_freep) Pool *pool = NULL;
+        const StoredBackup *last;
         StoredBackup b;
 
         if (backup_store_find(s, job, &pool, &b) < 0 || !backup_is_verified(&b.about))
                 return false;
         if (backup_store_list(s, &all) < 0)
                 return true;
-        return stored_backups_newest(&all, backup_is_verified) == stored_backups_find(&all, job);
+        last = stored_backups_newest(&all, backup_is_verified);
+        return !last || streq(last->about.job, job);
 }
 
 /* ---- writing ---- */

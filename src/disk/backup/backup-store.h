@@ -30,6 +30,9 @@ int backup_store_list(const BackupStore *s, StoredBackups *ret) _must_check_;
 int backup_store_find(const BackupStore *s, const char *job, Pool **pool, StoredBackup *ret) _must_check_;
 bool backup_store_is_last_verified(const BackupStore *s, const char *job);
 
+/* Returns the vendor's ID of this host's cluster, or NULL. */
+const char *backup_store_cluster_id(Pool **pool);
+
 /* Returns the path of a file beside a backup's etcd.snapshot. Caller frees. */
 char *backup_path_beside(const char *snapshot, const char *name);
 

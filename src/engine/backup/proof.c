@@ -46,6 +46,10 @@ static void mark_backup(Work *w, const char *name, const Backup *b, int result) 
         if (backup_store_find(BACKUP_STORE(w->config), name, &pool, &stored) < 0 || (b && !streq(b->file, stored.path)))
                 return;
 
+        /* The same bytes have passed before, so the fault is that of this host's etcd. */
+        if (result == -EREMOTEIO && stored.about.verified && b && streq(b->sha256, stored.about.sha256))
+                return;
+
         stored.about.verified = result >= 0;
         stored.about.damaged = result < 0;
         if (b && result >= 0) {

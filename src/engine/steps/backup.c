@@ -159,13 +159,6 @@ static int save_configuration(Work *w, const Saving *s) {
         return 0;
 }
 
-/* The vendor's cluster ID is the last part of what the link "latest" leads to. */
-static const char *read_cluster_id(Pool **pool) {
-        const char *real = pool_take(pool, realpath(DH_ETCD_LATEST, NULL));
-
-        return real ? strrchr(real, '/') + 1 : NULL;
-}
-
 static int fill_folder(Work *w, Saving *s, char **reterr) {
         int r;
 
@@ -207,7 +200,7 @@ int backup_save(Work *w, const char *reason, char **reterr) {
                 .kind = w->request->kind->name,
                 .reason = reason,
                 .made_by = host_own_address(address),
-                .cluster_id = w->roster.cluster_id ?: read_cluster_id(&s.pool),
+                .cluster_id = w->roster.cluster_id ?: backup_store_cluster_id(&s.pool),
         };
 
         backup_store_sweep(BACKUP_STORE(w->config));

@@ -3,6 +3,7 @@
 /* Describe: the facts of this host. What cannot be found out is null or absent: a host may be new, half set up or
  * broken, and says so in its facts instead of failing. */
 
+#include <signal.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <sys/stat.h>
@@ -500,6 +501,8 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
         facts->unit.job = u->job != 0;
         facts->unit.started_usec = (int64_t) u->started_usec;
         facts->unit.ready_usec = (int64_t) u->ready_usec;
+        if (u->exec_main_code == CLD_EXITED && u->exec_main_status == 0 && u->left_usec > u->ready_usec)
+                facts->unit.served_usec = u->left_usec - u->ready_usec;
 }
 
 int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {

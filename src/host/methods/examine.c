@@ -150,6 +150,7 @@ static int add_backups(HostFacts *facts, StoredBackups *all) {
                 .copies_wanted = config->backup_copies,
                 .verified_usec = verified ? verified->about.usec : 0,
                 .last_night = night ? &night->about : NULL,
+                .data_only = night && !night->has_configuration,
         };
         facts->nights = nights;
         return 0;

@@ -19,6 +19,7 @@
 #define EXIT_EXEC 203 /* as in systemd.exec(5) */
 #define TICK_MSEC 100
 #define PROMPT_USEC (5 * USEC_PER_SEC) /* after this time, a line that looks like a prompt counts as one */
+#define EOF_USEC (USEC_PER_SEC / 2)
 #define UNANSWERED_MAX 20U
 #define REPEATS_MAX 20U /* of one answer in a row */
 #define ANSWER_SIZE_MAX 4096U
@@ -38,6 +39,7 @@ typedef struct Dialog {
 
         const char *last_answer;
         unsigned repeats, unanswered;
+        uint64_t eof_typed; /* when; 0 if the last reply was no end of input */
 } Dialog;
 
 static void dialog_done(Dialog *d) {
@@ -140,10 +142,20 @@ static int type_answer(const Dialog *d, const char *answer, char **reterr) {
 static void leave_unanswered(Dialog *d) {
         dprintf(STDOUT_FILENO, DIALOG_UNANSWERED "%s\n", d->used > 0 ? d->line : "(it has no text)");
 
+        d->eof_typed = now_boot();
         if (++d->unanswered < UNANSWERED_MAX)
                 (void) (write(d->keyboard, &(char){ CEOF }, 1) < 0);
         else
                 (void) kill(-d->pid, SIGKILL);
+}
+
+/* A line of progress may look like a prompt. The end of input that nobody has read must not answer a later question. */
+static void withdraw_eof(Dialog *d) {
+        if (d->eof_typed == 0 || now_boot() < d->eof_typed + EOF_USEC)
+                return;
+
+        (void) tcflush(d->terminal, TCIFLUSH);
+        d->eof_typed = 0;
 }
 
 static void reply_to_question(Dialog *d) {
@@ -153,6 +165,7 @@ static void reply_to_question(Dialog *d) {
 
         d->repeats = answer == d->last_answer ? d->repeats + 1 : 0;
         d->last_answer = answer;
+        d->eof_typed = 0;
 
         if (!d->line_ended)
                 dprintf(STDOUT_FILENO, "\n");
@@ -244,6 +257,8 @@ static int attend_script(Dialog *d) {
         for (;;) {
                 struct signalfd_siginfo received;
                 int status = W_EXITCODE(EXIT_FAILURE, 0);
+
+                withdraw_eof(d);
 
                 /* A question must last for a whole pause, in which all of its text arrives. */
                 bool asked = is_asking(d);

@@ -59,6 +59,7 @@ Finding *finding_add(Examiner *e, const char *host, const char *subject, const c
         f->check = e->check;
         f->error = e->check->error;
         f->host = copy_or_null(host);
+        f->subject = copy_or_null(subject);
         f->known = !e->baseline || examiner_knows(e, e->check->id, host, subject);
         examiner_note(e, e->check->id, host, subject);
 
@@ -116,6 +117,7 @@ void findings_done(Findings *findings) {
 
                 findings->first = f->next;
                 free(f->host);
+                free(f->subject);
                 free(f->evidence);
                 free(f->command);
                 free(f->where);
@@ -153,6 +155,7 @@ FindingRecord finding_to_record(const Finding *f) {
                 .id = f->check->id,
                 .severity = f->check->severity,
                 .host = f->host,
+                .subject = f->subject,
                 .cause = f->check->cause,
                 .evidence = f->evidence,
                 .command = f->command,

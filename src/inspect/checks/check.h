@@ -52,7 +52,8 @@ typedef struct Finding Finding;
 struct Finding {
         Finding *next;
         const Check *check;
-        char *host; /* NULL: it is about the cluster */
+        char *host;    /* NULL: it is about the cluster */
+        char *subject; /* tells the findings of one check on one host apart; may be NULL */
         char *evidence;
         char *command, *where; /* the fix, or NULL; and its host, NULL for this one */
         char *message;         /* what a job says, where that is not made of the other texts */

@@ -95,6 +95,20 @@ void check_keys_fell(Examiner *e) {
                         shell_word(night->fell_from, "JOB"));
 }
 
+void check_backup_complete(Examiner *e) {
+        const ViewHost *holder = holder_of_last_night(e->view);
+        const char *job;
+        Finding *f;
+
+        if (!holder || !holder->facts.nights->data_only)
+                return;
+
+        job = shell_word(holder->facts.nights->last_night->job, "?");
+        f = finding_add(e, NULL, NULL, "backup %s has etcd's data only, so it cannot be restored on reinstalled hosts",
+                        job);
+        finding_command(f, NULL, "dhetcd backup --nightly # it says why the configuration is not saved");
+}
+
 void check_second_job_host(Examiner *e) {
         const ViewHost *example = NULL;
         Finding *f;

@@ -42,6 +42,10 @@ const char *room_hint(const HostFacts *facts, char ret[static ROOM_HINT_SIZE]) {
         if (facts->n_set_aside == 0)
                 return "";
 
+        /* A stuck job's lock keeps "prune-data" out. */
+        if (facts->lock.job)
+                return ". Data that earlier jobs have set aside may be deleted by hand; see: dhetcd doctor";
+
         FOREACH_ITEM (folder, facts, set_aside)
                 bytes += folder->bytes;
         (void) snprintf(ret, ROOM_HINT_SIZE,
@@ -138,7 +142,8 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
                             "this host: %s is on the file system of etcd's data, which has %" PRIu64
                             " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
                             " MiB that it needs for its WAL files and for its database to grow. Free some space, or "
-                            "keep fewer backups (KeepBackups= in dhetcd.conf); see: dhetcd backup --list%s",
+                            "remove the folders of old backups and keep fewer (KeepBackups= in dhetcd.conf); see: "
+                            "dhetcd backup --list%s",
                             dir, free_bytes / MIB, db_size / MIB, reserve / MIB, ROOM_HINT(&h->facts));
 }
 

@@ -43,7 +43,7 @@ MemberCheck check_data_damaged, check_dead_learner, check_learner_left, check_ne
 HostCheck check_new_node_paths, check_peers;
 
 /* nights.c */
-ClusterCheck check_backup_verified, check_backup_copies, check_keys_fell, check_second_job_host;
+ClusterCheck check_backup_verified, check_backup_complete, check_backup_copies, check_keys_fell, check_second_job_host;
 HostCheck check_notification_set, check_notification_delivered;
 
 /* room.c */

@@ -243,8 +243,13 @@ void check_backup_age(Examiner *e, const ViewHost *h) {
         if (!h->facts.backup.nightly || !newest || (uint64_t) newest->facts.backup.usec + BACKUP_AGE_MAX > e->view->now)
                 return;
 
+        /* The nights after a fall of the keys make no good backups, but they have not stopped. */
+        FOREACH_VIEW_HOST (other, e->view)
+                if (other->facts.nights && other->facts.nights->verified_usec + BACKUP_AGE_MAX > e->view->now)
+                        return;
+
         f = finding_add(e, h->address, NULL,
                         "dhetcd-backup.timer is enabled, but the last good backup is %" PRIu64 " hours old",
                         (e->view->now - (uint64_t) newest->facts.backup.usec) / (3600 * USEC_PER_SEC));
-        finding_command(f, h->address, "dhetcd backup");
+        finding_command(f, h->address, "dhetcd backup --nightly");
 }

@@ -180,6 +180,8 @@ const Check checks[] = {
           "Half of the keys or more have gone since the night before", .once = check_keys_fell },
         { "backup-unverified",    "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
           "No recent backup is verified", .once = check_backup_verified },
+        { "backup-incomplete",    "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
+          "The last nightly backup lacks the configuration", .once = check_backup_complete },
         { "backup-not-copied",    "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
           "The last backup would be lost with its host", .once = check_backup_copies },
         { "single-job-host",      "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,

@@ -15,6 +15,7 @@
 
 #define LAST_NIGHT_FILE DHETCD_STATE_DIR "/night.json"
 #define SAME_NIGHT (12 * 3600 * USEC_PER_SEC)
+#define FALL_REMEMBERED (7 * 24 * 3600 * USEC_PER_SEC)
 
 typedef struct Night {
         Pool *pool;
@@ -212,7 +213,8 @@ static int summarize_night(Work *w, const Night *n, char **reterr) {
 
         if (!copies)
                 return -ENOMEM;
-        return note_summary(w, reterr, "saved and verified a backup of %" PRId64 " keys, %s%s%s%s", d->keys,
+        return note_summary(w, reterr, "saved and verified a backup of %" PRId64 " keys%s, %s%s%s%s", d->keys,
+                            n->made.has_configuration ? "" : " without the configuration",
                             n->copies ? "and copied it to " : "which is on this host only", copies,
                             d->fell_from ? ". The keys have fallen by half or more since backup " : "",
                             d->fell_from ?: "");
@@ -258,9 +260,25 @@ static int find_made(Work *w, Night *n, char **reterr) {
         return 0;
 }
 
+/* For a week after a fall, the backup from before it stays the measure: nobody may read Friday's warning until Monday. */
+static const StoredBackup *find_measure(Holders *all) {
+        const StoredBackup *last = find_last_night(all);
+
+        if (!last || !last->about.fell_from)
+                return last;
+
+        FOREACH_HOLDER (h, all) {
+                const StoredBackup *before = stored_backups_find(&h->backups, last->about.fell_from);
+
+                if (before && before->age_usec < FALL_REMEMBERED)
+                        return before;
+        }
+        return last;
+}
+
 /* This comes before the verification, which makes the backup the one that the next night is compared with. */
 static int compare_with_last_night(Work *w, Night *n, char **reterr) {
-        const StoredBackup *last = find_last_night(&n->holders);
+        const StoredBackup *last = find_measure(&n->holders);
         BackupDescription *d = &n->made.about;
 
         if (!last || d->fell_from || d->keys < 0 || last->about.keys <= 0 || d->keys > last->about.keys / 2)

@@ -48,7 +48,7 @@ SHAPES = {
     "no_key_ids": {"tls": "no-key-ids", "generator_state": "existing", "root_client": "none"},
 }
 # No first cluster can be made with these, so they are set later, and the second only for the new node.
-LATER = {("generator_state", "existing"): "dh1", ("root_client", "none"): "dh2"}
+LATER = {("generator_state", "existing"): "dh1", ("root_client", "none"): "dh2", ("writes", "elsewhere"): None}
 # The page cannot start etcd on root's directory, and dhetcd refuses a name that the clients do not expect.
 NOT_COMPARABLE = {("data_dir", "wrong-owner"), ("authority", "new")}
 
@@ -92,6 +92,7 @@ class ByPage(LabCase):
         for name, value in shape.items() & LATER.keys():
             self.lab.set_switch(LATER[name, value], **{name: value})
         if "writes" in shape:
+            self.lab.all(lambda host: host.exec(["mkdir", "/var/opt/deephaven"]))
             self.lab.all(lambda host: host.write(CONF, "[scripts]\nWritePaths=/var/opt/deephaven\n"))
 
     def succeeds(self, *argv):

@@ -156,7 +156,7 @@ class Doctor(DoctorCase):
         for host, ids in (("dh2", set()), ("dh1", {"root-client-missing"})):  # a query node has none
             self.lab.exec(host, ["mv", f"{CLIENT}/root", "/root/client"])
             try:
-                found = self.examine()
+                found = self.examine(FOUND if ids else SUCCEEDED)
             finally:
                 self.lab.exec(host, ["mv", "/root/client", f"{CLIENT}/root"])
             self.assertEqual(set(found), ids)

@@ -29,6 +29,7 @@ done
 QUESTIONS = r"""
 before $PACKAGER '^write_elsewhere' 'until read -rp "Overwrite the files? [y/N] " a && [ "$a" = y ]; do :; done
 echo "Pass phrase"; read -rs a </dev/tty; [ "$a" = "hidden phrase" ]'
+before $GENERATOR '^write_elsewhere' '[ ! -e /etc/slow ] || { printf "Keys: "; sleep 8; read -rp "Overwrite? " a; }'
 (umask 077; echo 'hidden phrase' >/etc/dhetcd/phrase)
 """
 
@@ -76,6 +77,7 @@ class ByHand(KeyboardCase):
         self.fails("Unanswered question: Overwrite the files? [y/N]", "Answer=")
 
         self.sh("dh2", f"printf 'Answer=Overwrite => y\\nAnswer=Pass phrase => file:/etc/dhetcd/phrase\\n' >>{CONF}")
+        self.sh("dh1", f"touch /etc/slow; echo 'Answer=Overwrite => y' >>{CONF}")
         self.add(address(2))
         for text in self.everywhere("journalctl -o export -a; cat /var/lib/dhetcd/jobs/*/*.json* || true"):
             self.assertNotRegex(text, "hidden (value|phrase)")
@@ -108,6 +110,9 @@ class DailyUse(KeyboardCase):
     def test_b_short_ids_and_dates(self):
         job = self.newest_job()["job"]
         self.assertEqual(self.said("show", job[:4]), self.said("show", job))
+        twin = job[:4] + "0000"
+        self.sh("dh1", f"cd /var/lib/dhetcd; mkdir -p backups/{twin}; cp jobs/{job}/etcd.snapshot backups/{twin}")
+        self.assertIn(f"is ambiguous: {job}, {twin}", self.said("plan", "restore", job[:4], expect=REFUSED))
         end = self.sh("dh1", "openssl x509 -enddate -noout -in /etc/etcd/dh/latest/ssl/server.crt | "
                              "cut -d= -f2 | date -f - +%F")
         self.assertIn(f"expires on {end.strip()}", self.said("cluster"))

@@ -94,10 +94,10 @@ class Copies(NightCase):
         self.lab.etcdctl("dh1", "del", "--from-key", "/d")
         fell = self.night()
         self.assertIn("has fallen from 200 to 66", self.said(fell))
-        self.assertRegex(self.dhetcd("doctor").stdout, f"(?s)and verified: job {good}.*backup-keys-fell")
         last = self.night()
+        self.assertRegex(self.dhetcd("doctor").stdout, f"(?s)and verified: job {good}.*backup-keys-fell")
         self.assertEqual({job: b["state"] for job, b in self.catalog().items() if ALL[0] in b["copies"]},
-                         {good: "verified,held", last: "verified"})
+                         {good: "verified,held", last: "verified,keys-fell"})
 
         self.sh(f"printf rot | dd of={STORE}/{good}/etcd.snapshot bs=1 seek=9000 conv=notrunc")
         plan = self.sh(f"dhetcd plan restore {good}")
@@ -200,6 +200,18 @@ class Elsewhere(NightCase):
         self.assertIn("cannot be detected",
                       self.sh("gzip </var/lib/etcd/dh/*/member/snap/db | dhetcd backup --verify -"))
         self.assertEqual(list(self.lab.host("dh1").path(STORE).iterdir()), [])
+
+    def test_strays_are_not_the_last_good_one(self):
+        good = self.night()
+        for change in ({"cluster_id": "cfffffff0"}, {"usec": int((time.time() + 1e6) * 1e6)}):
+            path = self.lab.host("dh1").path(f"{STORE}/{self.night()}/description.json")
+            path.write_text(json.dumps({**json.loads(path.read_text()), **change}))
+            self.assertIn(f"and verified: job {good}", self.dhetcd("doctor").stdout)
+
+        self.sh(f"rm {STORE}/{good}/configuration.tar")
+        self.assertEqual(self.findings(), {"backup-incomplete"})
+        self.night()
+        self.assertEqual(self.findings(), set())
 
     def test_restic(self):
         """The commands are those of the page. dh2 is the other machine."""

@@ -251,7 +251,8 @@ class See(LabCase):
             try:
                 self.wait_showing("the plan is shown", lambda t=terminal: t.exit_code() is not None, terminal)
                 self.assertEqual(terminal.exit_code(), SUCCEEDED, terminal.screen())
-                shown = [x for x in terminal.screen("-S", "-").splitlines() if x.strip() and "Pane is dead" not in x]
+                shown = [x for x in terminal.screen("-S", "-").splitlines()
+                         if x.strip() and not x.startswith(("Pane is dead", "Waiting for"))]
                 (self.assertLessEqual if lines == 3 else self.assertGreater)(len(shown), lines, shown)
             finally:
                 terminal.close()
@@ -289,12 +290,13 @@ class See(LabCase):
         node, cnf = address(3), f"--installer-dir={INSTALLER}"
         looks = [("list", list), ("cluster", "members"), (f"plan {node}", "steps"), (f"check {node}", "steps"),
                  ("doctor", list), ("schedule", list), ("config", list), ("trust --list", list), (f"cnf show {cnf}", "nodes"),
-                 (f"cnf check {cnf}", list), ("watch", type(None)), ("backup --list", list),
+                 (f"cnf check {cnf}", list), ("watch", type(None)), ("backup --list", list), ("history", list),
                  (f"cnf add --dry-run {cnf} {address(4)}", "diff")]
         acts = [(f"schedule --no-check {node} --on=2098-01-01", "dates_usec", 0), (f"unschedule {node}", "node", 0),
                 ("recover --all", list, 0), ("rescue", "steps", 1), (f"add {address(2)}", "steps", 0),
                 (f"remove --yes {node}", "steps", 1), (f"replace --yes {node} 10.128.1.99", "steps", 1),
                 ("install --installer-dir=/opt", "steps", 1), (f"rehearse {address(2)}", "steps", 0),
+                (f"abandon --yes {address(2)}", "steps", 1), ("prune-data --yes", "steps", 0),
                 ("defrag --yes", "steps", 0), ("renew --yes", "steps", 0), ("restore --yes /etc/hostname", "steps", 1)]
         for argv, shape in looks:
             for mode in ("pretty", "short"):
@@ -327,9 +329,9 @@ class See(LabCase):
 
         verbs = re.findall(r'(?m)^        \{ "([a-z]+)", -?\d, -?\d, verb_', (LAB.parents[1] / "src/cli/dhetcd.c").read_text())
         for traits in LAB.parents[1].glob("src/kinds/*/traits.c"):
-            verbs += re.findall(r'\.synopsis = "([a-z]+)', traits.read_text())
+            verbs += re.findall(r'\.synopsis = "([a-z-]+)', traits.read_text())
         self.assertGreater(len(verbs), 20)
-        self.assertEqual(set(verbs) - self.verbs_shown, {"rollback", "complete"})  # test_k; no JSON
+        self.assertEqual(set(verbs) - self.verbs_shown, {"rollback", "complete", "help"})  # test_k; no JSON
 
     verbs_shown = set()
 
