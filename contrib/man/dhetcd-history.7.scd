@@ -53,6 +53,7 @@ shows that this cluster may be in use. Each of these shows it:
 - It has an entry of its own.
 - One of its members has had a quorum after a boot, while it could reach no member of the new cluster.
 - One of its members has a quorum, and has served for more than 30 seconds.
+- A majority of its members had run for as long, until etcd made one of them exit; see below.
 
 Then nothing is stopped. Both sides log *CLUSTER_SPLIT* and notify, and jobs that would span both are refused. *dhetcd doctor* shows
 the members, revision, keys and last entry of each side. Choose one, and name any member of the other:

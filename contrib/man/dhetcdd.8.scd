@@ -110,6 +110,10 @@ It continues after the next boot.
 unfinished (no _/var/lib/dhetcd/jobs/\*/open_), systemd skips it. Otherwise it starts *dhetcdd*, which recovers the
 interrupted jobs and continues with the queued ones. Either way it pulls in *dhetcd-history.service*.
 
+While a quorum serves, a job that has been stuck for twelve times *BudgetSec=* gives up the other hosts that hold it up, or its
+verification. It unlocks and ends as failed, and those hosts catch up later. A restore, rescue, renewal or defragmentation does so
+instead of getting stuck. Not given up are the job's own host, and a host that answers but cannot be rolled back.
+
 A job that can be neither completed nor rolled back within *BudgetSec=* is stuck, for example because a host stays
 unreachable. During a rollback, each restored host is unlocked at once. Each run of the timer retries the job for
 *RetryBudgetSec=* (both in *dhetcd.conf*(5)). A retry that fails in the same way writes no record, and is logged at priority

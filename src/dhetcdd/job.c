@@ -140,6 +140,11 @@ int job_close_rollback(Job *j, JobState state, const char *text) {
                 return -ENOMEM;
 
         last = j->audit.rollbacks[n - 1];
+
+        /* Since 1.0.0, programs find this among the options of a job that was rolled back. */
+        if (state == JOB_ROLLED_BACK && json_object_set_new(j->options, "force", json_boolean(last.force)) < 0)
+                return -ENOMEM;
+
         last.end = (RecordedEnd){ .state = job_state_to_string(state), .text = limited, .ended_usec = now_real() };
         return set_last_rollback(j, j->audit, n - 1, &last);
 }

@@ -30,7 +30,7 @@ typedef struct Plan {
 
         /* ---- recovery ---- */
 
-        bool ends_with_quorum;     /* it is stuck only while no quorum serves; see recover/way-out.h */
+        bool gives_up_at_once;     /* it is stuck only while no quorum serves; see recover/way-out.h */
         bool decides_without_etcd; /* the recovery needs no root client */
         /* Tells the roster what a dead worker may have done, from the job's log. */
         void (*recall)(struct Work *w);

@@ -139,6 +139,24 @@ bool txn_was_begun(const Txn *t, const Step *step) {
         return progress_of(t, step) == STEP_BEGUN || progress_of(t, step) == STEP_DONE;
 }
 
+uint64_t txn_stuck_since(const Txn *t) {
+        uint64_t since = 0;
+
+        FOREACH_ITEM (line, txn_log_records(t->log), items) {
+                if (!streq(line->type, "end"))
+                        continue;
+                if (!streq(line->state, txn_state_to_string(TXN_STUCK)))
+                        since = 0;
+                else if (since == 0)
+                        since = (uint64_t) line->time;
+        }
+        return since;
+}
+
+bool txn_is_undoing(const Txn *t) {
+        return t->undoing;
+}
+
 bool txn_is_back(const Txn *t) {
         return t->back;
 }

@@ -126,6 +126,10 @@ int txn_refuse_revert(Txn *t, const char *why, char **reterr) _must_check_;
 /* Whether the step may have changed something; whether it was begun, and how it ended is not known. */
 bool txn_was_begun(const Txn *t, const Step *step);
 bool txn_is_open(const Txn *t, const Step *step);
+/* Returns when the transaction got stuck first since it last ended otherwise (CLOCK_REALTIME), or 0. */
+uint64_t txn_stuck_since(const Txn *t);
+
+bool txn_is_undoing(const Txn *t);
 /* Returns whether the point of no return is undone, so that only the hosts remain to be rolled back. */
 bool txn_is_back(const Txn *t);
 

@@ -7,6 +7,7 @@
 #include "protocol/job-kind.h"
 
 #define FORMER_MEMBERS_MAX 8U /* that have been heard of; the oldest are forgotten, so that entries stay small */
+#define HOSTS_KEPT_MAX 48U    /* beyond it the oldest lost hosts are given up, so that new ones always fit */
 
 int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
         const HistoryEntry *last = &h->last;
@@ -179,6 +180,8 @@ static void drop_idle_hosts(HistoryEntry *e) {
 
         FOREACH_ITEM (host, e, hosts) {
                 if (!host->member && host->missed == 0 && (!host->left_by || former-- > FORMER_MEMBERS_MAX))
+                        continue;
+                if (!host->member && kept + (size_t) (e->hosts + e->n_hosts - host) > HOSTS_KEPT_MAX)
                         continue;
                 e->hosts[kept++] = *host;
         }

@@ -128,7 +128,9 @@ static int end_locking_job(CatchUp *c, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (!entry.id) /* the job has ended on the other hosts without any change */
+        /* A job without an entry has ended on the other hosts without any change. One of this host is fenced from now
+         * on, and cannot undo its own changes. */
+        if (!entry.id && !(c->peer->own && address_is_local(c->facts.lock.coordinator) > 0))
                 return host_unlock(h->client, job, NULL, CALL_TIMEOUT, reterr);
         if (!is_own || entry.back)
                 return host_converge(w, h, /* forward= */ false, reterr);
@@ -239,6 +241,11 @@ static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         int r;
 
         if (c->self->left_by && c->self->missed >= c->peer->status.state.behind) {
+                /* A retry may come days after the judgment. */
+                if (c->peer->status.state.failure && !c->self->abandoned &&
+                    peer_is_listed_by_etcd(c->exchange, c->peer))
+                        return 0;
+
                 r = member_retire(w, h, reterr);
                 if (r < 0)
                         return r;

@@ -87,3 +87,4 @@ int exchange_deliver(Exchange *x, bool quiet) _must_check_;
 
 /* A whole exchange for a job, which then waits until the hosts have caught up, or cannot. `ret` may be NULL. */
 int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, char **reterr) _must_check_;
+bool peer_is_listed_by_etcd(Exchange *x, const Peer *p); /* by a member of its source history */

@@ -101,7 +101,7 @@ bool peer_has_quorum(Exchange *x, const Peer *p) {
 }
 
 /* etcd stays the truth about members: somebody may have added the host again by hand. */
-static bool is_listed_by_etcd(Exchange *x, const Peer *p) {
+bool peer_is_listed_by_etcd(Exchange *x, const Peer *p) {
         const History *current = &p->source->history;
 
         if (current->last.open)
@@ -222,7 +222,7 @@ static void judge_peer(Exchange *x, Peer *p) {
         p->expelled = true;
         if (p->facts.cluster_id && !streq(p->facts.cluster_id, offer->last.cluster_id))
                 p->exempt = true;
-        else if (!self->abandoned && p->facts.has_config && is_listed_by_etcd(x, p))
+        else if (!self->abandoned && p->facts.has_config && peer_is_listed_by_etcd(x, p))
                 p->exempt = true;
         else
                 p->held = may_be_in_use(x, p, self);
@@ -234,6 +234,25 @@ static const char *left_out_by(const Peer *p) {
         return p->expelled && !p->exempt && self->left_out ? self->left_by : NULL;
 }
 
+/* A rescue without a backup keeps etcd's cluster ID, so the old members exit as soon as a partition heals. Returns
+ * whether the peer has exited so, and a majority of the old members had been running for long until then. */
+static bool has_exited_from_quorum(const Exchange *x, const Peer *p) {
+        const HistoryEntry *last = &p->source->history.last;
+        size_t voters = 1, running = 0; /* the rescued member was a voter too */
+
+        if (!left_out_by(p) || peer_in_entry(p, last)->abandoned || p->facts.unit.served_usec < RETURN_GRACE ||
+            streq(p->facts.unit.unit_file_state, "disabled"))
+                return false;
+
+        FOREACH_ITEM (host, last, hosts)
+                voters += streq(host->left_by, left_out_by(p));
+        FOREACH_PEER (other, x)
+                if (streq(left_out_by(other), left_out_by(p)))
+                        running += other->facts.unit.served_usec >= RETURN_GRACE ||
+                                   (streq(other->facts.unit.active_state, "active") && !has_just_returned(x, other));
+        return running > voters / 2;
+}
+
 int exchange_judge(Exchange *x) {
         FOREACH_PEER (p, x) {
                 if (!peer_answers(p))
@@ -241,6 +260,10 @@ int exchange_judge(Exchange *x) {
                 p->source = choose_source(x, p);
                 judge_peer(x, p);
         }
+
+        FOREACH_PEER (p, x)
+                if (has_exited_from_quorum(x, p))
+                        p->held = true;
 
         /* A member that has just been rebooted may be what the quorum of a side in use depends on. */
         FOREACH_PEER (p, x)

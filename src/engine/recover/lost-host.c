@@ -103,7 +103,7 @@ bool lost_host_give_up(void *world) {
 
 char *lost_host_missing(Work *w) {
         FOREACH_HOST (h, w, HOSTS_NEW)
-                if (host_is_lost(h))
+                if (host_is_lost(h) && !h->given_up)
                         return format("%s became a voting member, and then stopped answering. Bring it back, or remove "
                                       "it from the cluster: dhetcd remove %s",
                                       h->address, h->address);

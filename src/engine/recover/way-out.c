@@ -7,6 +7,8 @@
 #include "engine/work.h"
 #include "lost-host.h"
 
+#define STUCK_BUDGETS 12U /* an hour by default */
+
 /* The metrics need no login. A restored member has another ID than the roster has. */
 static bool has_leader(Work *w, const Host *h) {
         _cleanup_free_ char *endpoint = h->client_url ? strndup(h->client_url, strcspn(h->client_url, "#")) : NULL;
@@ -18,7 +20,7 @@ static bool lacks_quorum(Work *w) {
         size_t voters = 0, serving = 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (h->number == 0 || host_leaves(h))
+                if (h->number == 0 || host_leaves(h) || (h->joins > 0 && txn_is_undoing(w->transaction)))
                         continue;
 
                 voters++;
@@ -57,12 +59,21 @@ static int note_given_up(Work *w, const Host *h, const char *why) {
         return NOTE(w, engine_notes, given_up, text, NULL);
 }
 
+static bool has_waited_enough(const Work *w) {
+        uint64_t since = txn_stuck_since(w->transaction);
+
+        return w->plan->gives_up_at_once ||
+               (since > 0 && now_real() >= since + STUCK_BUDGETS * w->config->recover_budget_usec);
+}
+
 TxnWayOut way_out_find(void *world, const char *why) {
         Work *w = world;
-        bool skips = w->step->dispensable && !w->reporter.undoing;
+        bool skips = w->step->dispensable && !txn_is_undoing(w->transaction);
         Host *h;
 
-        if (!w->plan->ends_with_quorum || !work_this_host(w))
+        if (!has_waited_enough(w))
+                return TXN_NO_WAY_OUT;
+        if (w->plan->examination && !work_this_host(w)) /* its roster cannot be read */
                 return TXN_NO_WAY_OUT;
 
         /* Where this host fails in a step that cannot be skipped, giving others up would not end the job. */

@@ -316,6 +316,9 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         Start starts[ELEMENTSOF(x->peers)];
         size_t n = 0;
 
+        if (!streq(peer_goal(keeper)->last.job, w->job)) /* this job was recovered after a later one */
+                return;
+
         FOREACH_PEER (p, x)
                 if (peer_answers(p) && entry_has_member(&peer_goal(keeper)->last, p->address))
                         starts[n++] = (Start){ w, x->peers->address, p };
@@ -364,6 +367,8 @@ static int stop_apply(void *world, char **reterr) {
                 const Peer *p = exchange_find(x, *address);
                 bool answers = p && p->error == 0;
 
+                if (answers && p->exempt) /* it belongs to another installation by now */
+                        continue;
                 if (answers) {
                         r = check_stopped(p, reterr);
                         if (r < 0)
@@ -406,9 +411,10 @@ static const Step step_decide = {
 static const Step step_stop = {
         .name = "abandon-stop",
         .title = "Waiting until the other side has stopped its members",
+        .dispensable = true,
         .apply = stop_apply,
 };
 
 static const Step *const steps[] = { &step_find_sides, &step_decide, &step_stop };
 
-const Plan plan_abandon = { PLAN_STEPS(steps), .decides_without_etcd = true };
+const Plan plan_abandon = { PLAN_STEPS(steps), .decides_without_etcd = true, .gives_up_at_once = true };

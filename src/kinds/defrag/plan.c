@@ -23,7 +23,7 @@ static char *defrag_missing(Work *w) {
 
 const Plan plan_defrag = {
         PLAN_STEPS(steps),
-        .ends_with_quorum = true,
+        .gives_up_at_once = true,
         .examination = &defrag_examination,
         .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
         .missing = defrag_missing,

@@ -75,6 +75,12 @@ static int choose_folders(Work *w, Examined *x, char **reterr) {
                         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, h, "%s does not answer, and keeps its data",
                                    h->address);
 
+                /* The operator must not confirm a list to which that job is about to add its folders. */
+                if (!w->transaction && h->facts.lock.job)
+                        return fail(reterr, -EBUSY,
+                                    "job %s has locked %s, and may still set data aside; see: dhetcd doctor",
+                                    SHORT(h->facts.lock.job), h->address);
+
                 r = list_folders(w, h, &paths, &bytes);
                 if (r < 0)
                         return r;
@@ -142,7 +148,7 @@ static const Examination examination = {
 
 const Plan plan_prune_data = {
         PLAN_STEPS(steps),
-        .ends_with_quorum = true,
+        .gives_up_at_once = true,
         .examination = &examination,
         .decides_without_etcd = true,
 };

@@ -24,7 +24,7 @@ static const Step *const steps[] = {
 
 const Plan plan_renew = {
         PLAN_STEPS(steps),
-        .ends_with_quorum = true,
+        .gives_up_at_once = true,
         .examination = &renew_examination,
         .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
         .describe_entry = first_phase_describe,

@@ -31,7 +31,7 @@ static void describe_aftermath(Work *w, Aftermath *aftermath) {
 
 const Plan plan_rescue = {
         PLAN_STEPS(steps),
-        .ends_with_quorum = true,
+        .gives_up_at_once = true,
         .examination = &rescue_examination,
         .verification = &rescue_verification,
         .is_refusal = trial_has_failed,

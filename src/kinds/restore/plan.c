@@ -30,7 +30,7 @@ static const Step *const steps[] = {
 
 const Plan plan_restore = {
         PLAN_STEPS(steps),
-        .ends_with_quorum = true,
+        .gives_up_at_once = true,
         .examination = &restore_examination,
         .verification = &restore_verification,
         .is_refusal = trial_has_failed,

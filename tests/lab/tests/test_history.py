@@ -170,6 +170,21 @@ class Sequences(HistoryCase):
         self.do("remove", "--yes", address(1), host="dh2")
         self.assertEqual([change["kind"] for change in self.history("dh3")], ["abandon", "remove"])
 
+    def test_a_partition_heals_after_a_rescue(self):
+        """The old members have never booted, and have exited before dhetcd reaches them."""
+        for other in ("dh2", "dh3"):
+            self.lab.cut_link("dh1", other)
+        self.do("rescue", "--yes-i-lose-quorum")
+        self.lab.exec("dh1", ["systemctl", "mask", "--now", "dhetcd-history"])
+        self.put("dh2", "precious")
+        self.wait("they have served for long", lambda: time.monotonic() - self.etcd_started("dh2") / 1e6 > 45)
+        self.lab.fix_link("dh1")
+        self.wait("a member has exited", lambda: "inactive" in self.unit("dh2") + self.unit("dh3"))
+        self.lab.exec("dh1", ["sh", "-ec", "systemctl unmask dhetcd-history; dhetcd recover --all"])
+        self.wait_split("dh1", "dh2")
+        self.do("abandon", "--yes", address(1))
+        self.assertEqual(self.get("dh3"), "precious")
+
     def test_an_ended_job_rests(self):
         """It waits while the host that has ended it is off."""
         other = self.do("backup", host="dh2")

@@ -488,6 +488,22 @@ class HostGone(RecoverCase):
         self.assertEqual(self.job(job)["state"], "succeeded", done.stdout + done.stderr)
         self.assert_voters(4)
 
+    def give_up(self, point, *argv):
+        """dh2 stays away for twelve budgets."""
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n[ssh]\nConnectTimeoutSec=5\n")
+        cut = At(self, point, lambda: self.lab.cut_power("dh2"))
+        self.assertEqual(self.dhetcd(*argv).returncode, STUCK)
+        cut.done()
+        job = self.newest_job()["job"]
+        self.wait("the job has failed", lambda: self.dhetcd("recover", job) and self.job(job)["state"] == "failed")
+        self.assertIn(f"the job has ended without {address(2)}", self.job(job)["text"])
+        self.boot_and_follow("dh2")
+        self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
+
+    def test_5_no_job_stays_stuck_with_a_quorum(self):
+        self.give_up("forward.finish.after-intent", "remove", "--yes", address(3))
+        self.give_up("run.unpack.after-intent", "add", "--move-data-aside", address(3))
+
 
 class HostReturns(RecoverCase):
     """A new voter was left out of "finish", and returns before its job has ended."""

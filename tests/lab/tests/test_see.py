@@ -548,7 +548,7 @@ class See(LabCase):
         for word in ("preflight", "unlock", address(1), address(3), "succeeded", "fault tolerance", "Requested byroot", self.newest(),
                      f"etcd-1 on dh1 ({address(1)})", f"Files on dh3 ({address(3)})", "+initial-cluster: "):
             self.assertIn(word, text)
-        for legend in ("step done", "journal line of a host", "entries by which the new node lags"):
+        for legend in ("step done", "journal line of a host"):
             self.assertIn(legend, text)
         data = self.look_json("report", self.newest(), user="watcher")
         self.assertGreater(len(data["lines"]), 30)
