@@ -16,11 +16,20 @@ int data_remember(Work *w, char **reterr) {
 
         if (!w->transaction)
                 return 0;
+
         r = cluster_leader(w, &leader, reterr);
-        if (r >= 0)
-                r = etcd_find_key(w->etcd, leader->client_url, ETCD_TIMEOUT, &key, &revision, reterr);
+        if (r < 0)
+                return r;
+
+        /* The leader may be the member whose certificate the job is to renew. */
+        r = etcd_find_key(w->etcd, leader->client_url, ETCD_TIMEOUT, &key, &revision, reterr);
+        FOREACH_HOST (h, w, HOSTS_VOTERS)
+                if (r < 0 && r != -ECANCELED && h != leader &&
+                    etcd_find_key(w->etcd, h->client_url, ETCD_TIMEOUT, &key, &revision, NULL) >= 0)
+                        r = 0;
         if (r < 0 || !key)
                 return r;
+
         const KnownKey known = { key, revision };
         return NOTE(w, engine_notes, known_key, &known, reterr);
 }

@@ -430,7 +430,8 @@ class HostGone(RecoverCase):
 
     def boot_and_follow(self, host):
         self.lab.boot(host)
-        self.wait(f"{host} has caught up", self.lab.host(host).path("/run/dhetcd/in-line").exists, 90)
+        at = self.lab.host(host)
+        self.wait(f"{host} has caught up", lambda: not at.path("/var/lib/dhetcd/host/lock.json").exists(), 90)
         self.assert_nothing_left()
 
     def need_dh4(self):

@@ -135,7 +135,7 @@ class RenewThree(Renewing, LabCase):
         self.lab.wait_healthy(3)
         self.lab.write("dh1", CNF, cluster_cnf(self.lab.hosts, True).replace("4_ROLE_ETCD=true", "4_ROLE_ETCD=false"))
         self.unpack_on_outside_host()
-        self.assertIn("has not done the first phase", self.renew("--continue", expect=REFUSED)[0])
+        self.assertIn("no first phase of a renewal was done", self.renew("--continue", expect=REFUSED)[0])
         self.assertIn("the job ends after its first phase", self.dhetcd("plan", "renew").stdout)
 
         before = self.own_certificates()
