@@ -57,7 +57,9 @@ class Returned(daemon.AtWork):
         lab, late = bench.lab, bench.lab.host(LATE)
         writer.stop()
         late.wait_booted()
-        wait_until("all hosts are in line", lambda: all(h.path("/run/dhetcd/in-line").exists() for h in lab.hosts), 120)
+        wait_until("the members have heard of it",
+                   lambda: all(h.path("/run/dhetcd/in-line").exists() for h in lab.hosts if h is not late), 120)
+        wait_until("its exchange has ended", lambda: not late.path("/run/dhetcd-history").exists(), 120)
 
         need(len({h.path("/var/lib/dhetcd/history.jsonl").read_text() for h in lab.hosts}) == 1, "the histories differ")
         unit = late.exec(["systemctl", "show", "--value", "-p", "ActiveState,UnitFileState", "dh-etcd"]).stdout.split()
