@@ -62,10 +62,11 @@ static void check_addition(const char *text, size_t size, const char *host) {
         MUST(cluster_cnf_add(new, &addition, &again, NULL) == 0 && strcmp(again, new->text) == 0);
 }
 
-/* Refused with nothing changed, or the file has no error and one node less. */
+/* Refused with nothing changed, or the file has no error and one node less, if it had the host. */
 static void check_removal(const ClusterCnf *old, const char *host) {
         char *hosts[] = { (char *) host, NULL };
         _cleanup_(cluster_cnf_freep) ClusterCnf *new = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_free_ char *why = NULL, *new_text = NULL;
         int r = cluster_cnf_remove(old, &(CnfRemoval){ .hosts = hosts, .all_roles = true }, &new_text, &why);
 
@@ -73,7 +74,9 @@ static void check_removal(const ClusterCnf *old, const char *host) {
         if (r < 0)
                 return;
         new = parse(new_text, strlen(new_text));
-        MUST(new && !cluster_cnf_error(new) && new->n_nodes == old->n_nodes - 1);
+        MUST(new && !cluster_cnf_error(new));
+        MUST(cluster_cnf_nodes(new, NULL, &nodes) == 0);
+        MUST(new->n_nodes == old->n_nodes - 1 || (new->n_nodes == old->n_nodes && !cnf_nodes_find(nodes, host)));
 }
 
 /* Without hosts only the generated part goes. */

@@ -31,16 +31,27 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         DataDirectoryState state;
         bool is_vendors, had_parent;
         DataPlace p;
-        int r = tag ? admin_user_need_etcd(&c->admin, reterr) : -ENOMEM;
+        int r;
 
-        if (r >= 0)
-                r = data_place_find_own(&p, reterr);
-        if (r >= 0)
-                r = data_directory_state(p.path, &state, reterr);
-        if (r >= 0)
-                r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (!tag)
+                return -ENOMEM;
+
+        r = admin_user_need_etcd(&c->admin, reterr);
         if (r < 0)
                 return r;
+
+        r = data_place_find_own(&p, reterr);
+        if (r < 0)
+                return r;
+
+        r = data_directory_state(p.path, &state, reterr);
+        if (r < 0)
+                return r;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+
         if (state == DATA_DIRECTORY_IN_USE && unit_has_processes(&unit))
                 return fail(reterr, -EBUSY, "%s is in use: %s is running on this host", p.path, DH_ETCD_UNIT);
         if (state == DATA_DIRECTORY_IN_USE && !c->request.prepare_data_directory.move_aside)
@@ -68,12 +79,15 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
                 r = data_place_set_owner(p.parent, c->admin.etcd_uid, c->admin.gid, 0750, reterr);
         else if (is_vendors)
                 r = own(c, p.parent, 0755, reterr);
-        if (r >= 0)
-                r = own(c, p.path, 0700, reterr);
-        if (r >= 0)
-                call_event(c, EVENT_HOST_CHANGED, LOG_INFO,
-                           state == DATA_DIRECTORY_IN_USE ? "%s was moved aside and is now empty"
-                                                          : "%s exists and is empty",
-                           p.path);
-        return r;
+        if (r < 0)
+                return r;
+
+        r = own(c, p.path, 0700, reterr);
+        if (r < 0)
+                return r;
+
+        call_event(c, EVENT_HOST_CHANGED, LOG_INFO,
+                   state == DATA_DIRECTORY_IN_USE ? "%s was moved aside and is now empty" : "%s exists and is empty",
+                   p.path);
+        return 0;
 }
