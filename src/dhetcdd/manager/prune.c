@@ -15,7 +15,7 @@ static void stop_sparing(Job **j) {
 
 bool prune_jobs(JobStore *s) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_(stop_sparing) Job *spared = NULL; /* the next verification may release it */
+        _cleanup_(stop_sparing) __attribute__((unused)) Job *spared = NULL; /* the next verification may release it */
         Job *j;
 
         if (config_load(NULL, &config, NULL, NULL) < 0)
