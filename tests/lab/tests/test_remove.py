@@ -159,10 +159,13 @@ class Replace(LabCase):
         self.lab.exec("dh4", ["systemctl", "disable", "--now", "dh-etcd"], check=False)
         self.lab.exec("dh4", ["sh", "-c", "rm -rf /etc/etcd/dh/* /var/lib/etcd/dh/* /etc/systemd/system/dh-etcd.service*"
                                           " && systemctl daemon-reload"])
-        # dh2 and dh3 have left the cluster, and are no hosts of the job: only the installer gives their clients the new CA.
+        # dh2 and dh3 have left the cluster, and are no hosts of the job: their clients get the new CA by the timer.
         self.clients_work = False
         self.replace(4, 4)
         self.lab.check_clients("dh1", "dh4", "dh5")
+        for host in ("dh2", "dh3"):
+            self.lab.exec(host, ["systemctl", "start", "dhetcd-recover.service"])
+        self.lab.check_clients("dh2", "dh3", complete=True, patience=60)
         self.assertEqual(self.addresses(), {address(n) for n in (1, 4, 5)})
         self.assert_voters(3)
         self.assert_nothing_left()
@@ -173,7 +176,6 @@ class Replace(LabCase):
         before = states(self.lab)
         self.lab.cut_power("dh5")
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        self.clients_work = False  # the clients of dh2 and dh3 still lack the CA of the previous test
         try:
             said = self.replace(5, 3, "--move-data-aside", expect=REFUSED)
         finally:
