@@ -35,7 +35,7 @@ A former member keeps asking at boot and by the timer, as long as the members ac
 members and certificates, up to five minutes late.
 
 A host that belongs to another installation by then is left alone, and so is one that was added again by hand. A host with dhetcd 1.0 or
-1.1 keeps no history, so another host does all this for it.
+1.1 keeps no history, so another host does all this for it. With 1.0 its client folders stay as they are until it is upgraded.
 
 # JOBS THAT WERE INTERRUPTED
 

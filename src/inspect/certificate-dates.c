@@ -24,6 +24,10 @@ void member_each_certificate(const HostFacts *facts, CertificateVisitor visit, v
         const TlsFacts tls = facts->tls ? *facts->tls : (TlsFacts){};
         bool by_port = trusts_several(&tls.peer) || trusts_several(&tls.client) || !facts->authority_files;
 
+        /* Nothing uses a former member's certificates, and no renewal would replace them. */
+        if (facts->left_by && streq(facts->unit.unit_file_state, "disabled"))
+                return;
+
         FOREACH_ITEM (certificate, facts, certificates)
                 visit(userdata, certificate);
 

@@ -10,6 +10,7 @@
 #include "engine/retry.h"
 #include "engine/roster-file.h"
 #include "engine/steps/nodes.h"
+#include "engine/steps/steps.h"
 
 #define STEP_CATCH_UP "left-out" /* names the calls */
 
@@ -86,6 +87,10 @@ static int finish_job(CatchUp *c, Work *w, Host *h, char **reterr) {
                               try_to_finish, h, reterr);
         if (finished == -ECANCELED || finished == -ESHUTDOWN || finished == -ESTALE || (finished < 0 && !c->peer->own))
                 return finished;
+
+        /* A rollback of the job compares the host with this snapshot. */
+        if (finished >= 0)
+                finished = host_snapshot(h->client, w->job, step_unlock.name, CALL_TIMEOUT, h->digest, reterr);
 
         r = host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr);
         if (r < 0)

@@ -4,6 +4,7 @@
 
 #include "converge.h"
 #include "engine/cluster/cluster.h"
+#include "engine/history/exchange.h"
 #include "engine/hosts.h"
 #include "inspect/view.h"
 #include "lost-host.h"
@@ -26,12 +27,25 @@ static bool finish_if_back(Work *w, Host *h) {
         return snapshot_host(w, h, NULL) >= 0;
 }
 
+static bool has_closing_entry(const Work *w) {
+        _cleanup_(history_done) History h = {};
+
+        return history_load(HISTORY_PATH, &h, NULL) >= 0 && streq(h.last.job, w->job) && !h.last.open;
+}
+
 int lost_host_catch_up(Work *w, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 int r;
 
                 if (!lost_host_is_listed(w, h))
                         continue;
+
+                /* The job's last entry was written before a crash, so the host finishes the job by itself. */
+                if (!host_is_lost(h) && has_closing_entry(w)) {
+                        r = exchange_for_job(w, (char *const[]){ h->address, NULL }, /* all= */ false, NULL, reterr);
+                        if (r < 0)
+                                return r;
+                }
 
                 host_set_lost(h, !finish_if_back(w, h));
                 r = lost_host_set_listed(w, h, host_is_lost(h), reterr);

@@ -326,8 +326,24 @@ class LabCase(unittest.TestCase):
             self.assertIn("initial-cluster-state: new\n", text)
 
     def assert_nothing_left(self):
-        """No lock, unit, ssh process or temporary file, once the hosts have exchanged their histories."""
-        self.wait("no history is being exchanged", lambda: not any(h.path("/run/dhetcd-history").exists() for h in self.lab.hosts))
+        """No lock, unit, ssh process or temporary file, once the hosts have exchanged their histories. A boot or the timer may
+        start another exchange at any moment."""
+        def is_clean():
+            if any(h.path("/run/dhetcd-history").exists() for h in self.lab.hosts):
+                return False
+            began = time.monotonic()
+            try:
+                self.assert_hosts_are_clean()
+            except AssertionError:
+                argv = ["systemctl", "show", "--value", "-p", "StateChangeTimestampMonotonic", "dhetcd-history"]
+                if all(int(h.exec(argv).stdout) / 1e6 < began for h in self.lab.hosts):
+                    raise
+                return False
+            return True
+
+        self.wait("no history is being exchanged", is_clean)
+
+    def assert_hosts_are_clean(self):
         for host in self.lab.hosts:
             units = self.lab.exec(host.name, ["systemctl", "list-units", "--plain", "--no-legend", "--all",
                                               "dhetcd-job-*", "dhetcd-exec-*", "dhetcd-host-*", "dhetcd-etcd-*",

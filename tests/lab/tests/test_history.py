@@ -330,6 +330,11 @@ class UpgradeWhileWatching(HistoryCase, UpgradeCase):
                          [(job, self.command[0], len(self.gone))])
         self.put("dh1", "current")
         self.bring_back()
+        for host in self.gone:
+            self.wait(f"{host} is stopped", lambda host=host: self.unit(host) == ["inactive", "disabled"]
+                      and not self.lab.host(host).path(LOCK).exists())
+        if self.release == "1.0.0":  # it cannot edit its client folders
+            self.upgrade("dh3")
         self.wait_retired(*self.gone)
         self.assertEqual(self.get("dh3"), "current")
 

@@ -30,6 +30,15 @@ class FormerMember(ShortLife, LabCase):
         self.assertIn("initial-cluster-state: existing\n", self.lab.read("dh3", "/etc/etcd/dh/latest/config.yaml"))
 
 
+class ExpiredFormerMember(ShortLife, LabCase):
+    lab_options = {**ShortLife.lab_options, "hosts": 2, "members": 2}
+
+    def test_its_certificate_is_no_finding(self):
+        said = self.live("same-ca; state dh1 name=server-expired; off dh2; rescue dh1")
+        self.assertIn("the state is made", said)
+        self.assertNotIn("dh2# dhetcd renew", said)
+
+
 class JobOfFormerMember(ShortLife, LabCase):
     def test_it_is_rolled_back(self):
         said = self.live("same-ca; remove dh1 dh3; add dh3 dh4; defrag dh1; rollback dh3")
