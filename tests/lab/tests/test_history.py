@@ -335,6 +335,7 @@ class UpgradeWhileWatching(HistoryCase, UpgradeCase):
                       and not self.lab.host(host).path(LOCK).exists())
         if self.release == "1.0.0":  # it cannot edit its client folders
             self.upgrade("dh3")
+            self.lab.exec("dh3", ["systemctl", "start", "dhetcd-recover.service"])  # as its timer does
         self.wait_retired(*self.gone)
         self.assertEqual(self.get("dh3"), "current")
 
