@@ -219,8 +219,9 @@ static json_t *config_values(const CatchUp *c, Work *w) {
 static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *values = config_values(c, w);
-        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. */
-        _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u", c->history->n);
+        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. So has an
+         * old release, which may do only a part of it. */
+        _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u%s", c->history->n, c->peer->old ? "-old" : "");
         int r;
 
         if (!values || !step)
