@@ -117,7 +117,7 @@ class Trust(LabCase):
     def test_bad_input(self):
         for argv, code in ((["dh2"], REFUSED), (["-oProxyCommand=x"], USAGE), ([], USAGE), (["--list", "x"], USAGE),
                            ([address(2), "--fingerprint=MD5:12"], USAGE), (["10.128.1.99", "--yes"], REFUSED),
-                           ([address(2), address(1)], USAGE)):
+                           ([address(2), address(1)], REFUSED)):
             with self.subTest(argv=argv):
                 self.trust(*argv, expect=code)
         done = self.lab.exec("dh1", ["runuser", "-u", "irisadmin", "--", "dhetcd", "trust", address(2), "--yes"],
