@@ -128,10 +128,9 @@ typedef struct HostFacts {
                 const char *program;              /* that it starts */
                 bool job;                         /* one is queued, or under way */
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
-                uint64_t
-                        served_usec; /* for how long it was active, if its process has since exited by itself with status 0 */
-                char *const *dependents; /* the active units that systemd stops with it */
-                bool blocked;            /* START_BLOCK_PATH exists */
+                uint64_t served_usec;             /* how long it was active before it exited by itself with status 0 */
+                char *const *dependents;          /* the active units that systemd stops with it */
+                bool blocked;                     /* START_BLOCK_PATH exists */
         } unit;
         struct {
                 const char *exempt; /* HTTPS_PROXY is set for dh-etcd, and NO_PROXY is this; NULL: it is not set */

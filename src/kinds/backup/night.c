@@ -260,7 +260,7 @@ static int find_made(Work *w, Night *n, char **reterr) {
         return 0;
 }
 
-/* For a week after a fall, the backup from before it stays the measure: nobody may read Friday's warning until Monday. */
+/* For a week after a fall, the backup from before it stays the measure: Friday's warning is read on Monday. */
 static const StoredBackup *find_measure(Holders *all) {
         const StoredBackup *last = find_last_night(all);
 
