@@ -25,6 +25,8 @@ CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
 CA = "/etc/sysconfig/deephaven/etcd/ca/ca"
 PAST = "-not_before 20200101000000Z -not_after 20210101000000Z"
 CLOCK = "/etc/systemd/system/dhetcdd.service.d/clock.conf /etc/systemd/system/dhetcd-.service.d/clock.conf"
+# A stop would be canceled by another host's call: after a boot the hosts compare their histories.
+RESTART_DAEMON = "systemctl try-restart dhetcdd"
 QUOTA = 4 << 20
 NOSPACE, CORRUPT = 1, 2  # etcd's AlarmType
 
@@ -237,8 +239,9 @@ def wal_dir(s: Scene) -> None:
 
 
 def fill_disk(s: Scene, folder: str) -> None:
-    s.sh("systemctl stop dh-etcd dhetcdd; cp -a /var/lib/etcd /root; "
+    s.sh("systemctl stop dh-etcd; cp -a /var/lib/etcd /root; "
          "mount -t tmpfs -o size=700M,mode=755 data /var/lib/etcd; cp -a /root/etcd /var/lib; systemctl start dh-etcd; "
+         f"{RESTART_DAEMON}; "
          f"mkdir {folder}; fallocate -l $(($(df --output=avail -m {folder} | tail -1) - 70))M {folder}/filler")
     s.lab.wait_healthy(len(s.members))
 
@@ -254,12 +257,12 @@ def old_data(s: Scene) -> None:
     fill_disk(s, f"{DATA}.dhetcd-0badcafe.restore-stage")
 
 
-@state(in_lives=False, words="clock", by_hand=f"rm {CLOCK}; systemctl daemon-reload; systemctl stop dhetcdd")
+@state(in_lives=False, words="clock", by_hand=f"rm {CLOCK}; systemctl daemon-reload; {RESTART_DAEMON}")
 def clock(s: Scene) -> None:
     """Containers share the kernel's clock, so it is an hour ahead for dhetcd and the vendor's scripts, not for etcd."""
     library = "/usr/lib/clock-ahead.so"
     run(["cc", "-shared", "-fPIC", "-o", str(s.odd.path(library)), str(paths.HERE / "clock-ahead.c")])
-    s.sh(f"mkdir -p $(dirname {CLOCK}); tee {CLOCK}; systemctl daemon-reload; systemctl stop dhetcdd",
+    s.sh(f"mkdir -p $(dirname {CLOCK}); tee {CLOCK}; systemctl daemon-reload; {RESTART_DAEMON}",
          text=f"[Service]\nEnvironment=LD_PRELOAD={library}\n")
 
 
