@@ -421,7 +421,7 @@ A verb refuses an option that it does not take, with exit code 2.
 
 *--from-snapshot=*_JOB_|_FILE_
 	With *rescue*: instead of using this member's own data, restore a job's backup from any member's host, or a file that *restore*
-	would accept. The backup is first verified in a throwaway etcd. A file must not change until it is restored.
+	would accept. The backup is verified first. A file must not change until it is restored.
 
 *--others-are-off*
 	With *restore*, and its *plan* or *check*: proceed although most members do not answer. Their hosts must be off.

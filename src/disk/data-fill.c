@@ -19,6 +19,7 @@
 #define STAGING ".dhetcd-fill"
 #define MADE "data" /* in it */
 #define DEPTH_MAX 64U
+#define BLOCK (64U * 1024U)
 #define PIECE ((size_t) 1 << 30)
 
 typedef struct Staging {
@@ -113,9 +114,30 @@ static int staging_finish(const Staging *s, const char *path, char **reterr) {
 
 static int copy_entry(int from, int to, const char *name, const char *as, unsigned depth);
 
+static int write_differences(int from, int to) {
+        char wanted[BLOCK], found[BLOCK];
+
+        for (off_t at = 0;;) {
+                ssize_t n = pread(from, wanted, sizeof(wanted), at);
+
+                if (n < 0)
+                        return -errno;
+                if (n == 0)
+                        return ftruncate(to, at) < 0 ? -errno : 0;
+
+                if (pread(to, found, (size_t) n, at) != n || memcmp(wanted, found, (size_t) n) != 0)
+                        n = pwrite(to, wanted, (size_t) n, at);
+                if (n < 0)
+                        return -errno;
+                at += n;
+        }
+}
+
 static int copy_content(int from, int to) {
         ssize_t n;
 
+        if (lseek(to, 0, SEEK_END) > 0)
+                return write_differences(from, to);
         if (ioctl(to, FICLONE, from) >= 0)
                 return 0;
         do
@@ -150,11 +172,11 @@ static int copy_entry(int from, int to, const char *name, const char *as, unsign
         if (old < 0 || fstat(old, &st) < 0)
                 return -errno;
         if (S_ISDIR(st.st_mode)) {
-                if (mkdirat(to, as, 0700) < 0)
+                if (mkdirat(to, as, 0700) < 0 && errno != EEXIST)
                         return -errno;
                 new = openat(to, as, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
         } else
-                new = openat(to, as, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+                new = openat(to, as, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
         if (new < 0)
                 return -errno;
         r = S_ISDIR(st.st_mode)   ? copy_entries(old, new, depth)
@@ -183,12 +205,25 @@ int data_fill_copy(const char *path, const char *from, char **reterr) {
                      : staging_finish(&s, path, reterr);
 }
 
-int data_copy_member(int from, const char *to, char **reterr) {
+/* A file with a second name is a backup itself, and must not change. */
+static void seed_database(const char *similar, int to) {
+        struct stat st;
+
+        if (lstat(similar, &st) >= 0 && st.st_nlink == 1 && mkdirat(to, "member", 0700) >= 0 &&
+            mkdirat(to, "member/snap", 0700) >= 0)
+                (void) renameat(AT_FDCWD, similar, to, "member/snap/db");
+        (void) unlink(similar);
+}
+
+int data_copy_member(int from, const char *to, const char *similar, char **reterr) {
         _cleanup_close_ int fd = open(to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         int r;
 
         if (fd < 0)
                 return fail(reterr, -errno, "%s cannot be opened: %s", to, strerror(errno));
+
+        if (similar)
+                seed_database(similar, fd);
 
         r = copy_entry(from, fd, "member", "member", 0);
         if (r < 0)

@@ -18,6 +18,7 @@ DEFINE_RECORD(BackupDescription, backup_description,
         FIELD(sha256),
         FIELD(verified),
         FIELD(damaged),
+        FIELD(ready),
         FIELD(fell_from),
         FIELD(held));
 

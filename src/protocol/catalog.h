@@ -25,6 +25,7 @@ typedef struct BackupDescription {
         uint64_t bytes;
         const char *sha256;
         bool verified, damaged;
+        bool ready;            /* its verification found nothing to mend, and all of its own logins worked */
         const char *fell_from; /* a nightly backup of the week before, which has at least twice the keys */
         bool held;             /* the keys fell after this backup, so it is never pruned */
 } BackupDescription;

@@ -13,10 +13,19 @@ from dhlab.writer import Writer
 SCRIPT = pathlib.Path(__file__).resolve().parent / "restore-by-hand"
 KEY = pathlib.Path("/etc/dhetcd/ssh/id_ed25519")
 TIMEOUT = 1800
+SNAPSHOT = "/root/snapshot"
 
 
-def timed(lab: Lab, argv: list[str]) -> dict[str, float]:
+def timed(lab: Lab, argv: list[str], serving: bool) -> dict[str, float]:
     """The command's seconds, and those for which no client can write. Writes are lost, as they are meant to be."""
+    if not serving:
+        lab.all(lambda host: host.exec(["systemctl", "stop", "dh-etcd"]))
+        began = time.monotonic()
+        lab.exec("dh1", argv, timeout=TIMEOUT)
+        wall = time.monotonic() - began
+        lab.wait_healthy(len(lab.hosts))
+        return {"wall": wall}
+
     with Writer(lab, rate=20) as writer:
         began = time.monotonic()
         lab.exec("dh1", argv, timeout=TIMEOUT)
@@ -37,16 +46,24 @@ def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) ->
     """The times of each way, and what the worker needed."""
     lab.write("dh1", f"/root/.ssh/{KEY.name}", lab.read("dh1", str(KEY)), 0o600)
     lab.write("dh1", f"/root/{SCRIPT.name}", SCRIPT.read_text(), 0o755)
-    job = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup"], timeout=TIMEOUT).stdout)["job"]
-    lab.exec("dh1", ["mv", f"/var/lib/dhetcd/jobs/{job}/etcd.snapshot", "/root/snapshot"], timeout=TIMEOUT)
+    lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/bench.conf", "[backup]\nCopies=0\n")
+    job = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup", "--nightly"], timeout=TIMEOUT).stdout)["job"]
+    lab.exec("dh1", ["ln", f"/var/lib/dhetcd/backups/{job}/etcd.snapshot", SNAPSHOT])
 
-    ways = {"by-hand": [f"/root/{SCRIPT.name}", "/root/snapshot", *(host.address for host in lab.hosts)],
-            "dhetcd": ["dhetcd", "restore", "--yes", "/root/snapshot"]}
+    script = [f"/root/{SCRIPT.name}", SNAPSHOT, *(host.address for host in lab.hosts)]
+    restore = ["dhetcd", "restore", "--yes"]
+    ways = {
+        "dhetcd": ([*restore, job], True),
+        "by-hand": (script, True),
+        "dhetcd-file": ([*restore, SNAPSHOT], True),
+        "by-hand-down": (script, False),
+        "dhetcd-down": ([*restore, job], False),
+    }
     found: dict[str, list[dict[str, float]]] = {way: [] for way in ways}
     with usage(lab) as used:
         for number in range(rounds):
-            for way in sorted(ways, reverse=number % 2 == 0):
-                found[way].append(timed(lab, ways[way]))
+            for way in reversed(ways) if number % 2 == 0 else ways:
+                found[way].append(timed(lab, *ways[way]))
                 remove_old_data(lab)
     jobs = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "list"]).stdout)
     last = max(jobs, key=lambda one: one["queued_usec"])["job"]

@@ -286,11 +286,63 @@ static void test_fill(void **state) {
         assert_int_equal(chdir("/"), 0);
 }
 
+static void put(const char *path, const char *content, size_t size) {
+        assert_int_equal(write_file_durable(path, content, size, 0600, (uid_t) -1, (gid_t) -1), 0);
+}
+
+static void expect_bytes(const char *path, const char *content, size_t size) {
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+        _cleanup_free_ char *found = malloc(size + 1);
+
+        assert_int_equal(read(fd, found, size + 1), size);
+        assert_memory_equal(found, content, size);
+}
+
+/* The similar file is shorter or longer than the database, and differs from it in one block. */
+static void test_copy_from_similar(void **state) {
+        static const char database[200000] = { [0] = 1, [70000] = 2, [199999] = 3 }, other[300000] = { [0] = 1 };
+        static const struct {
+                size_t size;
+                bool linked;
+        } cases[] = { { 0 }, { 100000 }, { 200032 }, { 300000 }, { 200032, true } };
+        _cleanup_free_ char *snap = format("%s/member/snap", data), *original = format("%s/db", snap),
+                            *copy = format("%s/member/snap/db", aside), *similar = format("%s/similar", dir),
+                            *backup = format("%s/backup", dir), *member = format("%s/member", data);
+        _cleanup_close_ int from = -EBADF;
+
+        make(data, NULL);
+        make(member, NULL);
+        make(snap, NULL);
+        put(original, database, sizeof(database));
+        from = open(data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                make(aside, NULL);
+                put(similar, other, cases[i].size);
+                if (cases[i].linked)
+                        assert_int_equal(link(similar, backup), 0);
+
+                assert_int_equal(data_copy_member(from, aside, similar, NULL), 0);
+                expect_bytes(copy, database, sizeof(database));
+                assert_int_equal(path_exists(similar), 0);
+                if (cases[i].linked)
+                        expect_bytes(backup, other, cases[i].size);
+                assert_int_equal(remove_tree(aside), 0);
+        }
+}
+
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                test(test_state),           test(test_round_trip), test(test_interrupted),
-                test(test_failed_is_kept),  test(test_back_alone), test(test_make_empty),
-                test(test_through_symlink), test(test_fill),       test(test_runs),
+                test(test_state),
+                test(test_round_trip),
+                test(test_interrupted),
+                test(test_failed_is_kept),
+                test(test_back_alone),
+                test(test_make_empty),
+                test(test_through_symlink),
+                test(test_fill),
+                test(test_runs),
+                test(test_copy_from_similar),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -66,6 +66,7 @@ typedef struct Backup {
         char **locked_out;      /* this host's client folders for which no password does */
         bool changes_passwords; /* a client folder of this host needs the backup's password */
         bool auth_off, has_alarm;
+        bool proved_earlier; /* only its checksum was read now */
 } Backup;
 
 Backup *backup_free(Backup *b);

@@ -56,6 +56,7 @@ static void mark_backup(Work *w, const char *name, const Backup *b, int result) 
                 stored.about.revision = b->revision;
                 stored.about.keys = b->keys;
                 stored.about.sha256 = b->sha256;
+                stored.about.ready = !b->auth_off && !b->has_alarm && json_equal(b->passwords, b->manifest.clients);
         }
 
         r = backup_store_describe(stored.path, &stored.about, &why);
@@ -323,6 +324,35 @@ static int use_mended_data(Backup *b, const char *path, const char *sha256, char
         return 0;
 }
 
+/* Returns whether a proof would only repeat the recorded one: the bytes are the same, and so are all logins. The backup
+ * then has what that proof found. The members' trials show whether today's etcd runs on it. */
+static bool recall_proof(const Work *w, Backup *b, const char *name, json_t *present) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        StoredBackup stored;
+        const char *folder;
+        json_t *login;
+
+        if (backup_store_find(BACKUP_STORE(w->config), name, &pool, &stored) < 0 || !streq(b->file, stored.path))
+                return false;
+        if (!stored.about.verified || !stored.about.ready || !stored.about.sha256)
+                return false;
+        if (!client_login_of(b->manifest.clients, ROOT_FOLDER).user)
+                return false;
+
+        json_object_foreach (present, folder, login)
+                if (!json_equal(login, json_object_get(b->manifest.clients, folder)))
+                        return false;
+
+        if (!streq(b->sha256, stored.about.sha256) && backup_check(b, stored.about.sha256, NULL) < 0)
+                return false;
+
+        b->revision = stored.about.revision;
+        b->keys = stored.about.keys;
+        b->passwords = json_incref((json_t *) b->manifest.clients);
+        b->proved_earlier = true;
+        return true;
+}
+
 int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending, char **reterr) {
         _cleanup_json_ json_t *present = client_logins_read();
         _cleanup_(proof_result_done) ProofResult result = {};
@@ -339,6 +369,9 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const 
 
         if (!present)
                 return -ENOMEM;
+        if (mending && !mending->shrinks && recall_proof(w, b, name, present))
+                return 0;
+
         list_logins(&request, b->manifest.clients);
         list_logins(&request, present);
 
@@ -364,22 +397,22 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const 
         b->revision = result.revision;
         (void) snprintf(b->sha256, sizeof(b->sha256), "%s", result.sha256 ?: "");
         b->keys = result.keys;
-        mark_backup(w, name, b, 0);
         b->auth_off = result.auth_off;
         b->has_alarm = result.alarms;
+        r = sort_logins(b, present, &request, result.logins);
+        if (r < 0)
+                return r;
+
+        mark_backup(w, name, b, 0);
         if (result.alarms && !mending)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The backup has an alarm (%s), which a restore clears", result.alarms);
         if (result.auth_off && !mending)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "Authentication is off in the backup");
 
-        if (mending && result.mended_sha256) {
-                r = use_mended_data(b, mending->path, result.mended_sha256, reterr);
-                if (r < 0)
-                        return r;
-        }
-
-        return sort_logins(b, present, &request, result.logins);
+        if (!mending || !result.mended_sha256)
+                return 0;
+        return use_mended_data(b, mending->path, result.mended_sha256, reterr);
 }
 
 char *backup_compare_keys(Work *w, const Backup *b, const View *v) {

@@ -12,7 +12,7 @@
 int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) _must_check_;
 
 /* Proves the backup, and fills in what was found. Fails unless the root client of the backup or of this host can read
- * it. `own` are this host's facts. */
+ * it. `own` are this host's facts. With `mending`, as for a restore, a recorded proof that still holds is enough. */
 int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending,
               char **reterr) _must_check_;
 

@@ -35,7 +35,7 @@ static bool has_data(const Call *c) {
 
 static int open_source(const Call *c, const DataPlace *place, char **reterr) {
         const char *step = c->request.try_member.staged_by;
-        _cleanup_free_ char *tag = NULL, *delivered = NULL;
+        _cleanup_free_ char *tag = NULL;
 
         if (!step)
                 return untrusted_path_open(place->path);
@@ -43,20 +43,22 @@ static int open_source(const Call *c, const DataPlace *place, char **reterr) {
                 return -EINVAL;
 
         tag = format("%s.%s", c->job, step);
-        delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir);
-        if (!tag || !delivered)
+        if (!tag)
                 return -ENOMEM;
 
-        (void) unlink(delivered); /* the copy takes its room */
         return data_swap_open_staged(place->path, tag, reterr);
 }
 
 /* The copy gets the owner and the mode of the real data directory. */
 static int copy_data(const Call *c, const char *scratch, char **reterr) {
+        _cleanup_free_ char *delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir);
         _cleanup_close_ int source = -EBADF;
         DataPlace place;
         struct stat st;
         int r;
+
+        if (!delivered)
+                return -ENOMEM;
 
         r = data_place_find_own(&place, reterr);
         if (r < 0)
@@ -74,7 +76,7 @@ static int copy_data(const Call *c, const char *scratch, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", scratch, strerror(-r));
 
-        r = data_copy_member(source, scratch, reterr);
+        r = data_copy_member(source, scratch, c->request.try_member.staged_by ? delivered : NULL, reterr);
         if (r < 0)
                 return r;
 

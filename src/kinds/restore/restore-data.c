@@ -85,8 +85,10 @@ static void report_backup(Work *w, const View *v, bool bumps) {
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", "), *keys = backup_compare_keys(w, b, v);
         char time[64];
 
-        restore_say(w, "Found: %s was restored into a throwaway etcd and read: %" PRIu64 " KiB, revision %" PRId64 ".",
-                    b->path, b->bytes >> 10, b->revision);
+        restore_say(w, "Found: %s %s: %" PRIu64 " KiB, revision %" PRId64 ".", b->path,
+                    b->proved_earlier ? "is unchanged since it was verified"
+                                      : "was restored into a throwaway etcd and read",
+                    b->bytes >> 10, b->revision);
         if (keys)
                 restore_say(w, "%s", keys);
         if (!b->has_manifest)

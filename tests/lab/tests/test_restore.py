@@ -176,6 +176,44 @@ class Restore(RestoreCase):
         self.assert_restored(3)
 
 
+class VerifiedEarlier(RestoreCase):
+    """A verification is not repeated while its result holds."""
+
+    seconds = 20
+    lab_options = {"hosts": 1, "members": 1, "meson_options": ["-Dfailpoints=true"]}
+    RECALLED = "is unchanged since it was verified"
+
+    def verified(self):
+        backup = self.backup()
+        self.run_dhetcd("backup", "--verify", backup)
+        return backup
+
+    def test_1_unchanged(self):
+        backup = self.verified()
+        self.lab.etcdctl("dh1", "del", KEY)
+        self.assertIn(self.RECALLED, self.restore(backup))
+        self.assert_restored(1)
+        self.run_dhetcd("backup", "--verify", backup)
+
+        with self.lab.host("dh1").path(f"/var/lib/dhetcd/jobs/{backup}/etcd.snapshot").open("r+b") as file:
+            file.seek(20000)
+            file.write(b"rotten")
+        self.assertIn("is damaged", self.restore(backup, expect=REFUSED))
+
+    def test_2_other_password(self):
+        backup = self.verified()
+        self.lab.write("dh1", f"{CLIENTS}/schema/password", "newer\n")
+        self.assertIn("get the passwords of the backup", self.restore(backup))
+        self.assert_restored(1)
+
+    def test_3_something_to_mend(self):
+        self.lab.etcdctl("dh1", "auth", "disable")
+        backup = self.verified()
+        self.lab.etcdctl("dh1", "auth", "enable")
+        self.assertIn("It is switched on", self.restore(backup))
+        self.assert_restored(1)
+
+
 class TwoClusters(RestoreCase):
     """The members that a rescue has left out return while nobody watches for them."""
 
