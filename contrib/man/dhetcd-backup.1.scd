@@ -34,7 +34,7 @@ The service runs *dhetcd backup --nightly*, a job of four steps. Any other backu
 	Sends the backup over ssh to one member's host after the other, until *Copies=* have it. A host that is off, has an older
 	dhetcd or lacks the room is passed over with a warning. On the file system of etcd's data, 512 MiB and the size of the
 	database stay free. A copy arrives in _/var/lib/dhetcd_, also on its way to *Directory=*. It is listed only after its
-	checksums were compared and it was synced.
+	checksums were compared and it was synced. A former member's host sends no copy, because its configuration may be outdated.
 
 *prune*
 	Every member's host that answers removes its expired nightly backups, by its own settings.

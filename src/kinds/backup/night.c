@@ -21,6 +21,7 @@ typedef struct Night {
         Pool *pool;
         Holders holders; /* with the backups that they had before this job's */
         int turn;
+        bool former_member;
         StoredBackup made;
         char **copies; /* the hosts that have got one */
 } Night;
@@ -138,7 +139,7 @@ static int accept_other_backup(Work *w, Night *n, char **reterr) {
                             SHORT(b->about.made_by ?: "another host"), b->about.job);
 }
 
-int night_begin(Work *w, char **reterr) {
+int night_begin(Work *w, bool former_member, char **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         Night *n = calloc(1, sizeof(Night));
         int r;
@@ -146,6 +147,7 @@ int night_begin(Work *w, char **reterr) {
         if (!n)
                 return -ENOMEM;
         n->turn = -EBADF;
+        n->former_member = former_member;
         w->state = n;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
@@ -361,6 +363,15 @@ static int copy_to_holder(Work *w, Night *n, Holder *h, char **reterr) {
         return r;
 }
 
+static int night_copy_check(void *world, char **reterr) {
+        const Work *w = world;
+        const Night *n = w->state;
+
+        if (n && n->former_member)
+                return skip_step(reterr, "this host is no longer a member");
+        return check_nightly(world, reterr);
+}
+
 /* One host after the other gets its copy, so that the disks of a quorum are never busy together. A host that cannot
  * take one is passed over. */
 static int night_copy_apply(void *world, char **reterr) {
@@ -388,7 +399,7 @@ const Step step_night_copy = {
         .name = "copy",
         .title = "Copying the backup to other members' hosts",
         .refuses = true,
-        .check = check_nightly,
+        .check = night_copy_check,
         .apply = night_copy_apply,
         .abandon = keep_backup,
 };

@@ -64,9 +64,22 @@ static int leave_out_silent(Work *w, Examined *x, char **reterr) {
         return work_set_voters(w);
 }
 
+static bool is_former_member(Work *w, const Examined *x) {
+        const char *peer_url = x->own.config.initial_advertise_peer_urls;
+        const Host *h = work_this_host(w);
+
+        return peer_url && !(h && host_is_member(h)) && !view_member_by_peer(&x->view, peer_url);
+}
+
 /* A host that need not make the night's backup is spared the rest of the examination. */
 static int check_members_and_turn(Work *w, Examined *x, char **reterr) {
+        bool former = is_former_member(w, x);
         int r;
+
+        if (former)
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                           "This host is no longer a member, so the configuration in its backups may be outdated. On a "
+                           "member's host, run: systemctl enable --now dhetcd-backup.timer");
 
         r = leave_out_silent(w, x, reterr);
         if (r < 0)
@@ -74,7 +87,7 @@ static int check_members_and_turn(Work *w, Examined *x, char **reterr) {
 
         if (!streq(OPTIONS(w, backup_options).reason, BACKUP_NIGHTLY))
                 return 0;
-        return night_begin(w, reterr);
+        return night_begin(w, former, reterr);
 }
 
 static const Examination examination = {

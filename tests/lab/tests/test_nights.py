@@ -128,6 +128,16 @@ class Copies(NightCase):
         self.assertNotIn("0badcafe", self.catalog())
         self.assertIn("has no backup", self.sh("dhetcd backup --verify 0badcafe", expect=REFUSED))
 
+    def test_5_former_member(self):
+        """Its timer is still enabled. The members make their own backup, with their configuration."""
+        self.sh(f"dhetcd remove --yes {ALL[2]}")
+        self.night("dh3")  # an earlier backup of dh1 may do for one run
+        stale = self.night("dh3")
+        self.assertIn("This host is no longer a member", self.said(stale, "dh3"))
+        made = self.night()
+        self.assertNotIn(stale, self.catalog())
+        self.assertEqual(self.catalog()[made]["copies"], ALL[:2])
+
 
 class ManyBackups(NightCase):
     seconds, alone = 15, True
