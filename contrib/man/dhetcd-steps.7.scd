@@ -69,6 +69,7 @@ stopped where the member is removed. While a job has a member stopped, nobody el
 	On the job's host, once for all nodes of the job, with the cluster ID that _/etc/etcd/dh/latest_ names. Members keep their node
 	numbers; new nodes get free ones. The package gets the present passwords, and its clients and members trust the present members; see
 	TRUST. The job is rolled back here if a certificate is not valid for the clients' _authority_.
+	Fails if a member's _allowed-cn_ would refuse a new node's certificate.
 	Undo: nothing was changed.
 
 *add-early*: nothing on the page

@@ -55,6 +55,7 @@ engine_sources = files(
   'recover/takeover.c',
   'recover/undo-job.c',
   'recover/way-out.c',
+  'steps/allowed-names.c',
   'steps/backup.c',
   'steps/choose-hosts.c',
   'steps/examine.c',

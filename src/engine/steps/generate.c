@@ -3,6 +3,7 @@
 /* Page, step 3: config_generator.sh makes a new package for all nodes of the job, in the order of the node numbers,
  * with the cluster's passwords, and trust in its members. Nothing of any host is changed by it. */
 
+#include "allowed-names.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "deephaven/package.h"
@@ -102,6 +103,18 @@ static void note_if_pinned(Work *w, const Host *h, const Certificates *trusted) 
                    h->address);
 }
 
+static int check_names_of_new_nodes(const Work *w, const PackageTls *tls, char **reterr) {
+        _cleanup_strv_ char **names = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const PackageNode *node = package_tls_find(tls, h->address);
+
+                if (h->role == ROLE_JOINING && node && allowed_names_add(&names, &node->peer) < 0)
+                        return -ENOMEM;
+        }
+        return allowed_names_check(w, names, /* restarts= */ true, reterr);
+}
+
 /* The worker trusts what the package's clients trust: the new nodes, and the members. */
 static int trust_package(Work *w, const char *path, char **reterr) {
         _cleanup_(package_tls_done) PackageTls tls = {};
@@ -110,6 +123,11 @@ static int trust_package(Work *w, const char *path, char **reterr) {
         r = package_tls_read_file(path, &tls, reterr);
         if (r < 0)
                 return r;
+
+        r = check_names_of_new_nodes(w, &tls, reterr);
+        if (r < 0)
+                return r;
+
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (w->request->kind->adds)
                         note_if_pinned(w, h, &tls.servers);

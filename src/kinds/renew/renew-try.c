@@ -8,65 +8,27 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "engine/notes.h"
+#include "engine/steps/allowed-names.h"
 #include "engine/steps/trial.h"
 #include "renew.h"
 
-#define NAME_SIZE 256U
-
-static const char *common_name(const TlsFacts *tls, char ret[static NAME_SIZE]) {
-        _cleanup_certificates_ Certificates chain = {};
-
-        if (!tls || certificates_parse(tls->peer.chain, &chain, NULL) < 0 || chain.n == 0 ||
-            X509_NAME_get_text_by_NID(X509_get_subject_name(chain.items[0]), NID_commonName, ret, NAME_SIZE) < 0)
-                return "";
-        return ret;
-}
-
 /* Each etcd is alone in its trial, and sees no other member's certificate there. */
-static int check_allowed_names(const Work *w, const Host *h, char **reterr) {
-        const char *setting = json_get_string(h->facts.config.all_settings, "peer-transport-security.allowed-cn");
-        _cleanup_json_ json_t *allowed = json_loads(setting ?: "[]", 0, NULL);
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_strv_ char **refused = NULL;
-        _cleanup_free_ char *names = NULL;
-
-        FOREACH_HOST (peer, w, HOSTS_MEMBERS) {
-                char old[NAME_SIZE], new[NAME_SIZE];
-                const char *name = common_name(renewed_tls(w, peer->address, &pool), new);
-
-                if (!json_has_string(allowed, common_name(peer->facts.tls, old)) || json_has_string(allowed, name) ||
-                    strv_contains(refused, name))
-                        continue;
-                if (strv_append(&refused, strpbrk(name, "'/\\&") ? "NAME" : name) < 0)
-                        return -ENOMEM;
-        }
-        if (!refused)
-                return 0;
-
-        names = strv_join(refused, ", ");
-        if (!names)
-                return -ENOMEM;
-
-        /* With expired certificates a member that restarts alone could not rejoin. */
-        text_make_printable(names);
-        return fail(reterr, -EKEYREJECTED,
-                    "%s: its allowed-cn would refuse the new peer certificates, whose common names are %s. Add them to "
-                    "that list. If it is written in brackets, run on %s: sed -i '/^ *allowed-cn:/s/]/, %s]/' %s%s",
-                    h->address, names, h->address, names, DH_ETCD_CONFIG,
-                    NOTES(w, renew_notes).expired ? "" : " && systemctl restart dh-etcd");
-}
-
 int renewal_check_allowed_names(const Work *w, char **reterr) {
-        int result = 0;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_strv_ char **names = NULL;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_free_ char *why = NULL;
-                int r = check_allowed_names(w, h, &why);
+                const TlsFacts *tls = renewed_tls(w, h->address, &pool);
+                _cleanup_certificates_ Certificates chain = {};
 
-                result = fail_also(reterr, result, r, why);
+                if (!tls || certificates_parse(tls->peer.chain, &chain, NULL) < 0)
+                        continue;
+                if (allowed_names_add(&names, &chain) < 0)
+                        return -ENOMEM;
         }
 
-        return result;
+        /* With expired certificates a member that restarts alone could not rejoin. */
+        return allowed_names_check(w, names, /* restarts= */ !NOTES(w, renew_notes).expired, reterr);
 }
 
 /* A member that serves has shown that its data is good, and changes it while it would be copied. */

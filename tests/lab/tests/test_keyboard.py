@@ -85,9 +85,12 @@ class ByHand(KeyboardCase):
 
 class JoinFails(KeyboardCase):
     def test_etcd_has_the_last_word(self):
-        self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-cn: [etcd-1]' {CONFIG}")
+        self.sh("dh1", f"sed -i '/^peer-transport-security:/a\\  allowed-hostname: [{address(1)}]' {CONFIG}")
         self.sh("dh1", "systemctl restart dh-etcd")
-        self.fails("failed to get cluster response", "allowed-cn")
+        self.fails("failed to get cluster response", "allowed-hostname")
+
+        self.sh("dh1", f"sed -i 's/allowed-hostname:.*/allowed-cn: [etcd-1]/' {CONFIG}; systemctl restart dh-etcd")
+        self.fails("generate: ", "whose common names are etcd-2")
 
 
 class DailyUse(KeyboardCase):

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "allowed-names.h"
+#include "basic/error.h"
+#include "basic/names.h"
+#include "basic/string-util.h"
+
+#define NAME_SIZE 256U
+
+static const char *common_name(const Certificates *chain, char ret[static NAME_SIZE]) {
+        if (chain->n == 0 ||
+            X509_NAME_get_text_by_NID(X509_get_subject_name(chain->items[0]), NID_commonName, ret, NAME_SIZE) < 0)
+                return "";
+        return ret;
+}
+
+int allowed_names_add(char ***names, const Certificates *chain) {
+        char buffer[NAME_SIZE];
+        const char *name = common_name(chain, buffer);
+
+        if (chain->n == 0 || strv_contains(*names, name))
+                return 0;
+        return strv_append(names, name);
+}
+
+/* Older versions of etcd ignore the key. A list that has none of the members' present names cannot be in force. */
+static bool allows_a_member(const Work *w, const json_t *allowed) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_certificates_ Certificates chain = {};
+                char name[NAME_SIZE];
+
+                if (!h->facts.tls || certificates_parse(h->facts.tls->peer.chain, &chain, NULL) < 0)
+                        continue;
+                if (json_has_string(allowed, common_name(&chain, name)))
+                        return true;
+        }
+        return false;
+}
+
+static int check_allowed_names(const Work *w, const Host *h, char *const *names, bool restarts, char **reterr) {
+        const char *setting = json_get_string(h->facts.config.all_settings, "peer-transport-security.allowed-cn");
+        _cleanup_json_ json_t *allowed = json_loads(setting ?: "[]", 0, NULL);
+        _cleanup_strv_ char **refused = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        if (!setting || !allows_a_member(w, allowed))
+                return 0;
+
+        STRV_FOREACH (name, names)
+                if (!json_has_string(allowed, *name) &&
+                    strv_append(&refused, strpbrk(*name, "'/\\&") ? "NAME" : *name) < 0)
+                        return -ENOMEM;
+        if (!refused)
+                return 0;
+
+        list = strv_join(refused, ", ");
+        if (!list)
+                return -ENOMEM;
+
+        text_make_printable(list);
+        return fail(reterr, -EKEYREJECTED,
+                    "%s: its allowed-cn would refuse the new peer certificates, whose common names are %s. Add them to "
+                    "that list. If it is written in brackets, run on %s: sed -i '/^ *allowed-cn:/s/]/, %s]/' %s%s",
+                    h->address, list, h->address, list, DH_ETCD_CONFIG,
+                    restarts ? " && systemctl restart dh-etcd" : "");
+}
+
+int allowed_names_check(const Work *w, char *const *names, bool restarts, char **reterr) {
+        int result = 0;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_free_ char *why = NULL;
+                int r = check_allowed_names(w, h, names, restarts, &why);
+
+                result = fail_also(reterr, result, r, why);
+        }
+
+        return result;
+}
