@@ -122,6 +122,26 @@ static bool removed_by_job(Work *w, const CnfStatus *cnf, const char *label) {
         return false;
 }
 
+/* The file has as many new nodes as it lacks members, and the installer has just prepared them. */
+static bool awaits_replacement(const Site *s, const CnfStatus *cnf) {
+        return s->job.installer_awaits_nodes && cnf->missing && !cnf->unresolved && !cnf->removed &&
+               strv_length(cnf->missing) == strv_length(cnf->others);
+}
+
+static void leave_replacement(Site *s, const CnfStatus *cnf) {
+        _cleanup_strv_ char **commands = NULL;
+
+        for (size_t i = 0; cnf->missing[i]; i++) {
+                _cleanup_free_ char *command = format("dhetcd replace %s %s", cnf->missing[i], cnf->others[i]);
+
+                if (!command || strv_append(&commands, command) < 0)
+                        return;
+        }
+
+        tasks_add(&s->left, "replace", strdup("Replace the members that cluster.cnf no longer has with its new nodes"),
+                  strv_join(commands, " && "));
+}
+
 static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
         _cleanup_strv_ char **removed = NULL, **others = NULL;
         _cleanup_free_ char *hosts = NULL;
@@ -129,6 +149,10 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
         if (cnf->has_errors) {
                 tasks_add(&s->left, "cnf-check", format("Correct the errors of cluster.cnf%s", where(s)),
                           cnf_command("check", s->dir, NULL));
+                return;
+        }
+        if (awaits_replacement(s, cnf)) {
+                leave_replacement(s, cnf);
                 return;
         }
         if (cnf->missing)

@@ -18,14 +18,21 @@ static const Column columns[] = {
 };
 
 static char *describe_change(const HistoryChange *c) {
-        bool has_nodes = strv_length(c->nodes) > 0;
-        _cleanup_free_ char *addresses = strv_join(has_nodes ? c->nodes : c->left, " ");
+        _cleanup_free_ char *nodes = strv_join(c->nodes, " "), *left = NULL;
+        _cleanup_strv_ char **others = NULL;
 
-        if (!addresses)
+        STRV_FOREACH (address, c->left)
+                if (!strv_contains(c->nodes, *address) && strv_append(&others, *address) < 0)
+                        return NULL;
+
+        left = strv_join(others, " ");
+        if (!nodes || !left)
                 return NULL;
-        if (!*addresses)
-                return strdup(c->kind);
-        return format("%s%s %s", c->kind, has_nodes ? "" : " without", addresses);
+        if (*nodes && *left)
+                return format("%s %s (%s left)", c->kind, nodes, left);
+        if (*left)
+                return format("%s without %s", c->kind, left);
+        return format("%s%s%s", c->kind, *nodes ? " " : "", nodes);
 }
 
 static json_t *change_to_row(const HistoryChange *c) {

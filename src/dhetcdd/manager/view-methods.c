@@ -12,8 +12,9 @@
 #include "reply.h"
 
 static int no_such_job(const char *id, sd_bus_error *error) {
-        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "Job '%s' was not found; see \"dhetcd list\"",
-                                 SHORT(id));
+        return sd_bus_error_setf(
+                error, DHETCD_ERROR_NO_SUCH_JOB,
+                "Job '%s' was not found; see \"dhetcd list\". A job's record is on the host that ran it", SHORT(id));
 }
 
 int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) {

@@ -68,7 +68,7 @@ static const Step step_remove_dead = {
 
 /* ---- before the restarts ---- */
 
-#define NO_QUORUM_SAVED "no dead member would cost the quorum during the restarts"
+#define NO_QUORUM_SAVED "an earlier removal would not spare the clients an outage"
 
 /* Returns whether a restart costs the quorum only as long as the dead member counts. */
 static bool saves_quorum(const Work *w) {

@@ -207,12 +207,16 @@ typedef struct Delivery {
         Host *host;
 } Delivery;
 
+static uint64_t whole_mib(uint64_t bytes) {
+        return (bytes + (1U << 20) - 1) >> 20;
+}
+
 static void report_delivery(void *userdata, uint64_t done, uint64_t total, uint64_t rate) {
         const Delivery *d = userdata;
 
         work_progress_of(d->work, d->host, &(Progress){ .done = done, .total = total, .rate = rate, .what = "bytes" },
-                         "%s has %" PRIu64 " of %" PRIu64 " MiB, at %" PRIu64 " MiB/s", d->host->address, done >> 20,
-                         total >> 20, rate >> 20);
+                         "%s has %" PRIu64 " of %" PRIu64 " MiB, at %" PRIu64 " MiB/s", d->host->address,
+                         whole_mib(done), whole_mib(total), rate >> 20);
 }
 
 static int deliver_backup(Work *w, Host *h, char **reterr) {

@@ -113,7 +113,9 @@ class Pages(PagesCase):
         self.lab.cut_power("dh3")
         self.assertIn("the order is", self.dhetcd("plan", "replace", address(4), address(3)).stderr)
         self.assertIn("is empty", self.dhetcd("cnf", "add", "--installer-dir=", address(4)).stderr)
-        self.type("when-something-fails", "Replacing a dead member")
+        said = self.type("when-something-fails", "Replacing a dead member")
+        self.assertIn(f"its new nodes: dhetcd replace {address(3)} {address(4)}", said)
+        self.assertIn(f"replace {address(4)} ({address(3)} left)", self.dhetcd("history").stdout)
         self.assertIn("Nothing is wrong", self.dhetcd("doctor").stdout)
 
         self.lab.boot("dh3", wait=False)
