@@ -194,8 +194,9 @@ static int explain_setup_check(Work *w, char **reterr) {
                 return fail(reterr, -EREMOTEIO,
                             "it failed in " INSTALLER_EXPECTED
                             ", which compares the etcd nodes of cluster.cnf with the "
-                            "cluster. See: dhetcd cnf show --installer-dir='%s'",
-                            dir);
+                            "cluster. Its errors: journalctl -p warning DHETCD_JOB=%s. See: dhetcd cnf show "
+                            "--installer-dir='%s'",
+                            w->job, dir);
 
         hosts = strv_join(s.missing ?: s.removed ?: s.others, " ");
         command = cnf_command(s.missing ? "add" : "remove", dir, s.missing ?: s.removed ?: s.others);
@@ -267,7 +268,9 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                                  ", as the vendor's page expects while the new nodes are not yet members");
                 return 0;
         default:
-                return fail(reterr, -EREMOTEIO, "%s. Its errors: journalctl -p warning DHETCD_JOB=%s",
+                return fail(reterr, -EREMOTEIO,
+                            "%s. Its errors: journalctl -p warning DHETCD_JOB=%s. If they are about etcd, see: dhetcd "
+                            "doctor",
                             why ?: INSTALLER_SCRIPT " ended with exit status 0, but reported errors", w->job);
         }
 }

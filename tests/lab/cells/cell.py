@@ -78,7 +78,8 @@ class Cell:
         wait_until("no host is locked", lambda: not any(lock.exists() for lock in locks), 60, every=0.5)
 
     def check_as_before(self, answer: Answer, before: dict[Host, dict], wrote: bool) -> None:
-        need(answer.state in (None, "refused", "rolled-back"), f"the job is {answer.state}")
+        undone = "failed" if self.kind == "install" else "rolled-back"  # the vendor's installer has no rollback
+        need(answer.state in (None, "refused", undone), f"the job is {answer.state}")
         self.check_unlocked()
         for host, was in before.items():
             now = fingerprint.take(host)
