@@ -18,5 +18,5 @@ int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, cha
 void data_fill_forget(const char *path);
 
 /* Copies the folder "member" of an open data directory into a folder that only root can reach. Nothing is synced.
- * `similar` is NULL, or a file that is much like the database. It is used up, so that only the differences are written. */
+ * `similar` is NULL, or a file that is much like the database. It is used up: only the differences are written. */
 int data_copy_member(int from, const char *to, const char *similar, char **reterr) _must_check_;

@@ -5,7 +5,8 @@
 
 #include "engine/work.h"
 
-/* Waits while another host makes the nightly backup. Sets Work.needless if that host's backup will do. A former member's backup stays on its host, so that it never stands in for a member's. */
+/* Waits while another host makes the nightly backup. Sets Work.needless if that host's backup will do. A former
+ * member's backup stays on its host, so that it never stands in for a member's. */
 int night_begin(Work *w, bool former_member, char **reterr) _must_check_;
 void night_free(void *state);
 

@@ -130,7 +130,8 @@ static int summarize(Work *w, Trial first_untried, char **reterr) {
         return fail(reterr, -EUCLEAN,
                     "the addition would fail with %zu problems; \"journalctl -p err DHETCD_JOB=%s\" lists them. The "
                     "first: %s%s",
-                    n, w->job, notes.problems[0].text, problems_refuse_addition(w) ? ". For problems of the members, see: dhetcd doctor" : "");
+                    n, w->job, notes.problems[0].text,
+                    problems_refuse_addition(w) ? ". For problems of the members, see: dhetcd doctor" : "");
 }
 
 int problems_end_trial(Work *w, Trial trial, int result, char **reterr) {
