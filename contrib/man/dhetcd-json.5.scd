@@ -28,7 +28,8 @@ output stays empty after an invalid option.
 
 *backup --list*
 	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256* and *path*; and *reason*,
-	*keys* (or null), *state* (or null), *verified*, *damaged*, *held*, *fell_from*, *made_by*, *cluster_id*, *host* (where the path
+	*keys* (or null), *state* (or null), *verified*, *damaged*, *ready* (its verification found nothing to mend),
+	*held*, *fell_from*, *made_by*, *cluster_id*, *host* (where the path
 	is) and *copies*. What is unknown is left out. See *dhetcd-backup*(1).
 
 *cluster*

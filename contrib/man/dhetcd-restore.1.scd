@@ -40,7 +40,7 @@ _/var/lib/dhetcd_, and room for the restored data beside the present data.
 	be off in the cluster too, or *--without-authentication* is given. If the database has more than 95 % of a member's quota, its
 	history is discarded.
 
-	Of a backup on this host that has passed a verification, as every nightly one has, only the checksum is read, unless there is
+	Of a backup on this host that has passed a verification, as nightly ones do, only the checksum is read, unless there is
 	something to mend, or a password has changed since.
 
 *restore-lock*, *restore-unpack*

@@ -122,24 +122,25 @@ static bool removed_by_job(Work *w, const CnfStatus *cnf, const char *label) {
         return false;
 }
 
-/* The file has as many new nodes as it lacks members, and the installer has just prepared them. */
+/* The file lacks one member and has one new node, which the installer has just prepared. */
 static bool awaits_replacement(const Site *s, const CnfStatus *cnf) {
-        return s->job.installer_awaits_nodes && cnf->missing && !cnf->unresolved && !cnf->removed &&
-               strv_length(cnf->missing) == strv_length(cnf->others);
+        return s->job.installer_awaits_nodes && !cnf->unresolved && !cnf->removed && strv_length(cnf->missing) == 1 &&
+               strv_length(cnf->others) == 1;
 }
 
+/* The member may also be missing by mistake. */
 static void leave_replacement(Site *s, const CnfStatus *cnf) {
-        _cleanup_strv_ char **commands = NULL;
+        _cleanup_free_ char *keep = cnf_command("add", s->dir, cnf->missing);
+        const char *old = cnf->missing[0], *new = cnf->others[0];
 
-        for (size_t i = 0; cnf->missing[i]; i++) {
-                _cleanup_free_ char *command = format("dhetcd replace %s %s", cnf->missing[i], cnf->others[i]);
+        if (!keep)
+                return;
 
-                if (!command || strv_append(&commands, command) < 0)
-                        return;
-        }
-
-        tasks_add(&s->left, "replace", strdup("Replace the members that cluster.cnf no longer has with its new nodes"),
-                  strv_join(commands, " && "));
+        tasks_add(&s->left, "replace",
+                  format("cluster.cnf lacks the member %s. If that is to stay, run \"%s\" and \"dhetcd add %s\". If "
+                         "the new node is to take its place",
+                         old, keep, new),
+                  format("dhetcd replace %s %s", old, new));
 }
 
 static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {

@@ -23,18 +23,25 @@ int allowed_names_add(char ***names, const Certificates *chain) {
         return strv_append(names, name);
 }
 
-/* Older versions of etcd ignore the key. A list that has none of the members' present names cannot be in force. */
-static bool allows_a_member(const Work *w, const json_t *allowed) {
-        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_certificates_ Certificates chain = {};
+static const char *present_name(const Host *h, char ret[static NAME_SIZE]) {
+        _cleanup_certificates_ Certificates chain = {};
+
+        if (!h->facts.tls || certificates_parse(h->facts.tls->peer.chain, &chain, NULL) < 0)
+                return "";
+        return common_name(&chain, ret);
+}
+
+/* Older versions of etcd ignore the key. A list that lacks the present name of a peer cannot be in force. */
+static bool is_in_force(const Work *w, const Host *h, const json_t *allowed) {
+        FOREACH_HOST (peer, w, HOSTS_MEMBERS) {
                 char name[NAME_SIZE];
 
-                if (!h->facts.tls || certificates_parse(h->facts.tls->peer.chain, &chain, NULL) < 0)
+                if (peer == h && work_members(w) > 1)
                         continue;
-                if (json_has_string(allowed, common_name(&chain, name)))
-                        return true;
+                if (!json_has_string(allowed, present_name(peer, name)))
+                        return false;
         }
-        return false;
+        return true;
 }
 
 static int check_allowed_names(const Work *w, const Host *h, char *const *names, bool restarts, char **reterr) {
@@ -43,13 +50,17 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
         _cleanup_strv_ char **refused = NULL;
         _cleanup_free_ char *list = NULL;
 
-        if (!setting || !allows_a_member(w, allowed))
+        if (!setting || !is_in_force(w, h, allowed))
                 return 0;
 
-        STRV_FOREACH (name, names)
-                if (!json_has_string(allowed, *name) &&
-                    strv_append(&refused, strpbrk(*name, "'/\\&") ? "NAME" : *name) < 0)
+        STRV_FOREACH (name, names) {
+                char own[NAME_SIZE];
+
+                if (json_has_string(allowed, *name) || streq(*name, present_name(h, own))) /* it need not list itself */
+                        continue;
+                if (strv_append(&refused, strpbrk(*name, "'/\\&") ? "NAME" : *name) < 0)
                         return -ENOMEM;
+        }
         if (!refused)
                 return 0;
 

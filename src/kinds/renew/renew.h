@@ -51,7 +51,7 @@ int partial_needs_quorum(void *world, char **reterr) _must_check_;
 
 /* ---- renew-try.c ---- */
 
-/* Fails if a member's allowed-cn accepts a peer's old certificate, but not its new one. */
+/* Fails if a member's allowed-cn would refuse a new peer certificate. */
 int renewal_check_allowed_names(const Work *w, char **reterr) _must_check_;
 
 /* ---- outside-clients.c ---- */

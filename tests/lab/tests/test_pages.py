@@ -114,7 +114,7 @@ class Pages(PagesCase):
         self.assertIn("the order is", self.dhetcd("plan", "replace", address(4), address(3)).stderr)
         self.assertIn("is empty", self.dhetcd("cnf", "add", "--installer-dir=", address(4)).stderr)
         said = self.type("when-something-fails", "Replacing a dead member")
-        self.assertIn(f"its new nodes: dhetcd replace {address(3)} {address(4)}", said)
+        self.assertIn(f"take its place: dhetcd replace {address(3)} {address(4)}", said)
         self.assertIn(f"replace {address(4)} ({address(3)} left)", self.dhetcd("history").stdout)
         self.assertIn("Nothing is wrong", self.dhetcd("doctor").stdout)
 
