@@ -12,7 +12,7 @@ from . import daemon, faults, jobs, oracle, points
 from .bench import Site
 from .oracle import need
 
-STEPS = points.Steps("rescue-probe", "rescue-lock", "rescue-stop", "rescue-start")
+STEPS = points.Steps("rescue-probe", "rescue-lock", "rescue-try", "rescue-start")
 ROLES = faults.Roles("dh1", "dh2", "dh2")
 CONF = "/etc/dhetcd/dhetcd.conf.d/50-matrix.conf"
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
