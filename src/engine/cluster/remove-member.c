@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
+#include "basic/names.h"
 #include "cluster.h"
 
 /* Returns 1 if the node is in the member list, as `ret`; else 0. A member at its address that this job did not add is
@@ -38,6 +39,28 @@ static int ask_to_remove(Work *w, const Host *voter, void *userdata, char **rete
         return etcd_member_remove(w->etcd, voter->client_url, m->id, ETCD_TIMEOUT, reterr);
 }
 
+/* A leader whose client port does not work, as with an expired certificate, cannot be asked to hand over. */
+static int fail_as_leader(const Work *w, const Host *leader, char **reterr) {
+        size_t voters = 1, others_up = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                _cleanup_(etcd_status_done) EtcdStatus status = {};
+
+                if (h == leader || !host_votes(h))
+                        continue;
+                voters++;
+                others_up +=
+                        !host_is_lost(h) && etcd_status(w->etcd, h->client_url, LIVENESS_TIMEOUT, &status, NULL) >= 0;
+        }
+
+        if (others_up <= voters / 2)
+                return fail(reterr, -EAGAIN, "%s stays the leader, and the quorum needs it; see: dhetcd doctor",
+                            leader->address);
+        return fail(reterr, -EAGAIN,
+                    "%s stays the leader. To have another one elected, run on %s: systemctl stop " DH_ETCD_UNIT,
+                    leader->address, leader->address);
+}
+
 static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
         Host *leader;
         int r;
@@ -51,7 +74,7 @@ static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
                 if (r < 0)
                         return r;
 
-                return -EAGAIN;
+                return fail_as_leader(w, h, reterr); /* unless the next attempt finds another leader */
         }
 
         r = cluster_change(w, h, ask_to_remove, m, reterr);

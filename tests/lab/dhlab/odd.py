@@ -120,6 +120,16 @@ def member_expired(s: Scene) -> None:
 
 
 @state(in_lives=False)
+def leader_expired(s: Scene) -> None:
+    """It leads over its open connections, and nobody can ask it to hand over."""
+    members = json.loads(s.etcdctl("member", "list", "-w", "json"))["members"]
+    odd = next(m["ID"] for m in members if f"https://{s.odd.address}:2380" in m["peerURLs"])
+    wait_until("the leader has handed over", lambda: any(
+        s.lab.etcdctl(host.name, "move-leader", f"{odd:x}", check=False).returncode == 0 for host in s.members), 30)
+    member_expired(s)
+
+
+@state(in_lives=False)
 def ca_expired(s: Scene) -> None:
     expired = s.sh(f"openssl x509 -in {CA}.crt -key {CA}.key {PAST}", s.issuer_of(s.odd.read(f"{SSL}/peer.crt")))
     for host in s.members:
