@@ -141,16 +141,21 @@ int verify_rollback(Work *w, char **reterr) {
         return NOTE(w, engine_notes, failed_checks_of_rollback, r < 0 ? error_text(why, r) : found, reterr);
 }
 
+static char *describe_failed_checks(const char *done, const char *checks) {
+        return format("%sa check now fails: %s%s", done, checks,
+                      strstr(checks, "dhetcd doctor") ? "" : ". See: dhetcd doctor");
+}
+
 char *verify_failure(const Work *w) {
         const EngineNotes notes = NOTES(w, engine_notes);
 
         if (notes.given_up)
                 return strdup(notes.given_up);
         if (notes.failed_checks_of_rollback)
-                return format("a check now fails: %s", notes.failed_checks_of_rollback);
+                return describe_failed_checks("", notes.failed_checks_of_rollback);
         if (!notes.failed_checks || txn_is_back(w->transaction))
                 return NULL;
         if (w->request->kind->nodes_max == 0)
-                return format("the job has done what was requested, but a check now fails: %s", notes.failed_checks);
-        return format("the members were changed as requested, but a check now fails: %s", notes.failed_checks);
+                return describe_failed_checks("the job has done what was requested, but ", notes.failed_checks);
+        return describe_failed_checks("the members were changed as requested, but ", notes.failed_checks);
 }
