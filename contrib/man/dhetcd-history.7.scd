@@ -51,7 +51,7 @@ The members that a rescue or restore has left out can form the old cluster again
 shows that this cluster may be in use. Each of these shows it:
 
 - It has an entry of its own.
-- One of its members has had a quorum after a boot, while it could reach no member of the new cluster.
+- One of its members has had a quorum after a boot, while no member of the new cluster could pass its history on.
 - One of its members has a quorum, and has served for more than 30 seconds.
 - A majority of its members had run for as long, until etcd made one of them exit; see below.
 

@@ -152,7 +152,16 @@ inline exchange() {
     HOSTS(a) {
         WHEN(HAS(on, a) && side[a] != NONE)
             without[a] = without[a] & ~(on & WHERE(last, last[a]));
-            WHEN(SERVES(side[a]) && !HAS(blocked, a)) without[a] = without[a] | (members[last[a]] | roster[lock[a]]) & ~on fi
+            WHEN(SERVES(side[a]) && !HAS(blocked, a))
+                without[a] = without[a] | (members[last[a]] | roster[lock[a]]) & ~on;
+                /* A host whose history is in quarantine cannot tell of an earlier restore either. */
+                HOSTS(b) {
+                    WHEN(HAS(on & members[last[a]], b) && IS_OPEN(last[b]) && !HAS(chain[last[a]], last[b]) &&
+                         HAS(left[base[(last[b] + 2) / 3]], a))
+                        without[a] = without[a] | BIT(b)
+                    fi
+                }
+            fi
         fi
     };
     exchanged = true
@@ -192,7 +201,8 @@ inline close(j, entry, forward) {
         WHEN(HAS(present, a))
             last[a] = entry; finish(a, j, forward);
             WHEN(!forward && displaces[j] && HAS(roster[displaces[j]], a))
-                lock[a] = displaces[j]; last[a] = base[j];
+                lock[a] = displaces[j];
+                WHEN(entry != TAKEN(j)) last[a] = base[j] fi; /* a takeover always leaves its entry */
                 WHEN(kind[displaces[j]] == RESTORE) blocked = blocked | BIT(a) fi
             fi
         fi
@@ -234,7 +244,9 @@ inline close(j, entry, forward) {
 #else
 #define DECIDES(j) (kind[j] == RESTORE || kind[j] == RENEW)
 #endif
-#define KNOWN(j) (DECIDES(j) -> (WHERE(last, DECISION(j)) & HELD(j)) != 0 : kind[j] != RENEW && HAS(committed, j))
+#define KNOWS(h, x) (HAS(chain[last[h]], x) << h)
+#define KNOWERS(x) (KNOWS(0, x) | KNOWS(1, x) | KNOWS(2, x) | KNOWS(3, x))
+#define KNOWN(j) (DECIDES(j) -> (KNOWERS(DECISION(j)) & HELD(j)) != 0 : kind[j] != RENEW && HAS(committed, j))
 #define IS_TOLD(j) (HAS(committed, j) && MOST(HELD(j), roster[j]) && (!DECIDES(j) || !(HELD(j) & ~WHERE(last, DECISION(j)))))
 
 /* A job other than a restore may go on while all who have ended it are off: it makes no cluster that was not there. */
@@ -250,7 +262,10 @@ inline commit(j) {
     WHEN(kind[j] == ADD) side[3] = side[host[j]] fi;
     WHEN(kind[j] == ADD || kind[j] == REMOVE) voters[side[host[j]]] = goal[j] fi;
     WHEN(DECIDES(j)) who = goal[j]; append(DECISION(j), base[j]); last[host[j]] = DECISION(j) fi;
-    WHEN(kind[j] == RESTORE) founds = founds | BIT(DECISION(j)) fi;
+    WHEN(kind[j] == RESTORE)
+        founds = founds | BIT(DECISION(j));
+        in_use = in_use & ~WHERE(side, side[host[j]]) /* a person has given this side up, until it serves again */
+    fi;
     WHEN(displaces[j])
         ends[DECISION(j)] = ends[DECISION(j)] | OF_JOB(displaces[j]);
         left[DECISION(j)] = left[DECISION(j)] | roster[displaces[j]] & ~goal[j];

@@ -185,6 +185,18 @@ static bool is_absent_member(Exchange *x, const Peer *p) {
         return !url || !exchange_open_etcd(x) || !inspect_peer_answers(INSPECTOR(x->work), url);
 }
 
+/* A history that ends in a decision of a minority is not passed on, and so neither is an earlier rescue or restore. */
+static bool withholds_expulsion(const Exchange *x, const Peer *p) {
+        const HistoryEntry *last = &p->history.last;
+        const EntryHost *self;
+
+        if (!peer_answers(p) || !last->open || !peer_knows_member(x->peers, p->address))
+                return false;
+
+        self = peer_in_entry(x->peers, last);
+        return self && self->left_out && !streq(self->left_by, last->job) && !history_has(&x->peers->history, last->id);
+}
+
 /* An absent member may have gone on as a cluster of its own. If this side serves meanwhile, it may be in use. */
 static int note_absent_members(Exchange *x, Round *round, char ***ret_served_without) {
         _cleanup_strv_ char **absent = NULL;
@@ -194,9 +206,12 @@ static int note_absent_members(Exchange *x, Round *round, char ***ret_served_wit
         if (!peer_knows_member(own, own->address) || own->expelled)
                 return 0;
 
-        FOREACH_PEER (p, x)
+        FOREACH_PEER (p, x) {
                 if (is_absent_member(x, p) && (strv_append(&absent, p->address) < 0 || watch(round, p) < 0))
                         return -ENOMEM;
+                if (withholds_expulsion(x, p) && strv_append(&absent, p->address) < 0)
+                        return -ENOMEM;
+        }
         if (!absent)
                 return 0;
 

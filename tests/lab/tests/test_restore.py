@@ -247,6 +247,38 @@ class TwoClusters(RestoreCase):
         self.assert_restored(1)
 
 
+class WithheldHistory(RestoreCase):
+    """The old members return while the new cluster's history ends in a decision that is not passed on."""
+
+    seconds = 90
+    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+
+    def test_old_side_stays(self):
+        def has_noted():
+            state = self.lab.host("dh2").path("/var/lib/dhetcd/history-state.json")
+            return state.exists() and address(1) in json.loads(state.read_text()).get("served_without", [])
+
+        def serve_for_a_while():
+            self.lab.cut_power("dh4")
+            self.lab.boot("dh2", wait=False)
+            self.lab.boot("dh3")
+            self.wait("dh2 notes that it serves without dh1", has_noted, 60)
+            self.lab.cut_power("dh3")
+            self.lab.boot("dh4")
+
+        backup = self.backup()
+        self.lab.cut_power("dh2")
+        self.lab.cut_power("dh3")
+        self.restore("--others-are-off", backup)
+        self.add(address(4))
+
+        event = At(self, "run.restore-decide.applied", serve_for_a_while)
+        self.dhetcd("restore", "--yes", backup, timeout=600)
+        event.done()
+        self.wait("the split is reported", lambda: "is split" in self.lab.exec("dh2", ["journalctl", "-p2"]).stdout)
+        self.assertEqual(self.unit("dh2"), "active")
+
+
 class StuckRestore(RestoreCase):
     seconds = 70
     lab_options = {"hosts": 4, "members": 4, "switches": {"ca": "same"}}
