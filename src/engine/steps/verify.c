@@ -141,9 +141,9 @@ int verify_rollback(Work *w, char **reterr) {
         return NOTE(w, engine_notes, failed_checks_of_rollback, r < 0 ? error_text(why, r) : found, reterr);
 }
 
-static char *describe_failed_checks(const char *done, const char *checks) {
-        return format("%sa check now fails: %s%s", done, checks,
-                      strstr(checks, "dhetcd doctor") ? "" : ". See: dhetcd doctor");
+static char *describe_failed_checks(const char *done, const char *found) {
+        return format("%sa check now fails: %s%s", done, found,
+                      strstr(found, "dhetcd doctor") ? "" : ". See: dhetcd doctor");
 }
 
 char *verify_failure(const Work *w) {
