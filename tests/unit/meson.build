@@ -5,6 +5,7 @@ if not cmocka.found()
 else
   # test-NAME.c tests src/*/NAME.c: NAME : [what else it is compiled of, what it is linked with].
   unit_tests = {
+    'allowed-names' : [[], kinds],
     'authorities' : [[], disk],
     'backup-file' : [[], disk],
     'calendar' : [['../../src/cli/verbs/calendar.c'], basic],

@@ -31,17 +31,28 @@ static const char *present_name(const Host *h, char ret[static NAME_SIZE]) {
         return common_name(&chain, ret);
 }
 
-/* Older versions of etcd ignore the key. A list that lacks the present name of a peer cannot be in force. */
-static bool is_in_force(const Work *w, const Host *h, const json_t *allowed) {
-        FOREACH_HOST (peer, w, HOSTS_MEMBERS) {
-                char name[NAME_SIZE];
+/* Older versions of etcd ignore the key, so a cluster can run with a list that has no member's name. A name that cannot
+ * be read may be in the list. */
+static bool is_ignored(const Work *w, const json_t *allowed) {
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                char buffer[NAME_SIZE];
+                const char *name = present_name(h, buffer);
 
-                if (peer == h && work_members(w) > 1)
-                        continue;
-                if (!json_has_string(allowed, present_name(peer, name)))
+                if (json_has_string(allowed, name) || name[0] == '\0')
                         return false;
         }
         return true;
+}
+
+/* A dead member that the job replaces counts for the quorum until it is removed. */
+static bool restart_costs_quorum(const Work *w) {
+        size_t voters = 0, alive = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                voters += host_is_member(h) || host_leaves(h);
+                alive += host_is_member(h) && !host_is_lost(h);
+        }
+        return alive <= voters / 2 + 1;
 }
 
 static int check_allowed_names(const Work *w, const Host *h, char *const *names, bool restarts, char **reterr) {
@@ -50,7 +61,7 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
         _cleanup_strv_ char **refused = NULL;
         _cleanup_free_ char *list = NULL;
 
-        if (!setting || !is_in_force(w, h, allowed))
+        if (json_array_size(allowed) == 0 || is_ignored(w, allowed))
                 return 0;
 
         STRV_FOREACH (name, names) {
@@ -71,9 +82,10 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
         text_make_printable(list);
         return fail(reterr, -EKEYREJECTED,
                     "%s: its allowed-cn would refuse the new peer certificates, whose common names are %s. Add them to "
-                    "that list. If it is written in brackets, run on %s: sed -i '/^ *allowed-cn:/s/]/, %s]/' %s%s",
-                    h->address, list, h->address, list, DH_ETCD_CONFIG,
-                    restarts ? " && systemctl restart dh-etcd" : "");
+                    "that list%s. If it is written in brackets, run on %s: sed -i '/^ *allowed-cn:/s/]/, %s]/' %s%s",
+                    h->address, list,
+                    restarts && restart_costs_quorum(w) ? "; the cluster has no quorum while that member restarts" : "",
+                    h->address, list, DH_ETCD_CONFIG, restarts ? " && systemctl restart dh-etcd" : "");
 }
 
 int allowed_names_check(const Work *w, char *const *names, bool restarts, char **reterr) {
