@@ -61,6 +61,7 @@ static int fail_as_leader(const Work *w, const Host *leader, char **reterr) {
                     leader->address, leader->address);
 }
 
+/* Returns -EINPROGRESS if the member was the leader; the next attempt shows whether it has handed over. */
 static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
         Host *leader;
         int r;
@@ -74,7 +75,7 @@ static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
                 if (r < 0)
                         return r;
 
-                return fail_as_leader(w, h, reterr); /* unless the next attempt finds another leader */
+                return -EINPROGRESS;
         }
 
         r = cluster_change(w, h, ask_to_remove, m, reterr);
@@ -93,7 +94,12 @@ int cluster_remove_member(Work *w, Host *h, bool insist, char **reterr) {
                         return r;
                 work_progress(w, "removing the %s %s from the cluster", m.learner ? "learner" : "voter", h->address);
                 r = remove_once(w, h, &m, &why);
-                if (r < 0 && (now_boot() >= deadline || work_sleep(w, POLL_INTERVAL) == -ESHUTDOWN))
-                        return fail(reterr, r, "%s", error_text(why, r));
+                if (r >= 0)
+                        continue;
+                if (now_boot() < deadline && work_sleep(w, POLL_INTERVAL) != -ESHUTDOWN)
+                        continue;
+                if (r == -EINPROGRESS)
+                        return fail_as_leader(w, h, reterr);
+                return fail(reterr, r, "%s", error_text(why, r));
         }
 }
