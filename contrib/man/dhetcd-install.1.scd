@@ -72,7 +72,7 @@ _cnf-add_, _cnf-remove_
 	_cluster.cnf_ lacks a member, or has an etcd node that is not a member.
 
 _replace_
-	After *--expect*, instead of _cnf-add_ and _add_: _cluster.cnf_ lacks one member, and has one new node.
+	After *--expect*, instead of _cnf-add_ and _add_: _cluster.cnf_ has one new node, and lacks one member, which does not answer.
 
 _cnf-check_
 	_cluster.cnf_ has errors, was not found, or has names that do not resolve.

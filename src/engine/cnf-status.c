@@ -3,6 +3,7 @@
 #include "cnf-status.h"
 
 #include "engine/cluster/cluster.h"
+#include "engine/cluster/quorum.h"
 #include "gather.h"
 
 /* ---- the jobs of this host ---- */
@@ -91,6 +92,26 @@ static int list_members(Work *w, EtcdMembers **ret) {
 
         *ret = TAKE_PTR(v.cluster.list);
         return 0;
+}
+
+bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+
+        if (cnf->unresolved || cnf->removed || strv_length(cnf->missing) != 1 || strv_length(cnf->others) != 1)
+                return false;
+        if (list_members(w, &members) < 0)
+                return false;
+
+        for (const EtcdMember *m = members->items; m < members->items + members->n; m++) {
+                char address[ADDRESS_MAX];
+                uint16_t port;
+
+                if (!m->peer_urls || address_from_url(m->peer_urls[0], address, &port) < 0)
+                        continue;
+                if (streq(address, cnf->missing[0]))
+                        return !quorum_peer_answers(w, m->peer_urls[0]);
+        }
+        return false;
 }
 
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node) {

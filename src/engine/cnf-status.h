@@ -10,6 +10,9 @@
 int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 
+/* Returns whether the file has one new node, and lacks one member, which does not answer. */
+bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf);
+
 /* The addresses in etcd's member list now. Connects to etcd if the job has not done so. */
 int member_addresses(Work *w, char ***ret) _must_check_;
 

@@ -122,12 +122,6 @@ static bool removed_by_job(Work *w, const CnfStatus *cnf, const char *label) {
         return false;
 }
 
-/* The file lacks one member and has one new node, which the installer has just prepared. */
-static bool awaits_replacement(const Site *s, const CnfStatus *cnf) {
-        return s->job.installer_awaits_nodes && !cnf->unresolved && !cnf->removed && strv_length(cnf->missing) == 1 &&
-               strv_length(cnf->others) == 1;
-}
-
 /* The member may also be missing by mistake. */
 static void leave_replacement(Site *s, const CnfStatus *cnf) {
         _cleanup_free_ char *keep = cnf_command("add", s->dir, cnf->missing);
@@ -137,8 +131,8 @@ static void leave_replacement(Site *s, const CnfStatus *cnf) {
                 return;
 
         tasks_add(&s->left, "replace",
-                  format("cluster.cnf lacks the member %s. If that is to stay, run \"%s\" and \"dhetcd add %s\". If "
-                         "the new node is to take its place",
+                  format("cluster.cnf lacks the member %s, which does not answer. If that is to stay, run \"%s\" and "
+                         "\"dhetcd add %s\". If the new node is to take its place",
                          old, keep, new),
                   format("dhetcd replace %s %s", old, new));
 }
@@ -152,7 +146,7 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
                           cnf_command("check", s->dir, NULL));
                 return;
         }
-        if (awaits_replacement(s, cnf)) {
+        if (s->job.installer_awaits_nodes && cnf_replaces_dead_member(w, cnf)) {
                 leave_replacement(s, cnf);
                 return;
         }

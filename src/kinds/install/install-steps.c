@@ -202,6 +202,12 @@ static int explain_setup_check(Work *w, char **reterr) {
         command = cnf_command(s.missing ? "add" : "remove", dir, s.missing ?: s.removed ?: s.others);
         if (!hosts || !command)
                 return -ENOMEM;
+        if (cnf_replaces_dead_member(w, &s))
+                return fail(reterr, -EREMOTEIO,
+                            "it failed in " INSTALLER_EXPECTED
+                            ", because cluster.cnf lacks the member %s, which does not answer. If the new node is to "
+                            "take its place, replace it, then run the installer again: dhetcd replace %s %s",
+                            hosts, hosts, s.others[0]);
         if (s.missing)
                 return fail(
                         reterr, -EREMOTEIO,

@@ -314,6 +314,27 @@ class Install(InstallerCase):
         self.assertEqual(len(self.job_files("dh1")), jobs)
 
 
+class MemberMissingFromCnf(InstallerCase):
+    lab_options = {"hosts": 4, "members": 3, "keys": 100}
+
+    def test_only_a_dead_member_is_to_be_replaced(self):
+        def advice(*options):
+            done = self.dhetcd("install", f"--installer-dir={DIR}", *options)
+            return done.stdout + done.stderr
+
+        self.dhetcd("cnf", "add", f"--installer-dir={DIR}", address(4))
+        self.dhetcd("cnf", "remove", "--all-roles", f"--installer-dir={DIR}", address(3))
+        ways = ([], ["--expect=etcd-setup-check"])
+        for options in ways:
+            said = advice(*options)
+            self.assertIn(f"dhetcd cnf add --installer-dir='{DIR}' {address(3)}", said)
+            self.assertNotIn("dhetcd replace", said)
+
+        self.lab.cut_power("dh3")
+        for options in ways:
+            self.assertIn(f"dhetcd replace {address(3)} {address(4)}", advice(*options))
+
+
 class GrowOtherAddress(InstallerCase):
     seconds = 8
     lab_options = {"hosts": 2, "members": 1}
