@@ -5,7 +5,7 @@ import json
 import os
 import unittest
 
-from support import CONF, FOUND, REFUSED, address
+from support import CONF, FOUND, REFUSED, STOP_DAEMON, address
 from test_restore import KEY, RestoreCase
 from dhlab import etcd, odd
 from dhlab.client import Client
@@ -90,7 +90,7 @@ class OneMember(BadDayCase):
 
     def test_2_no_room_for_a_copy(self):
         """The data directory is a volume of its own, on which less is free than the database has."""
-        self.sh(f"systemctl stop dh-etcd dhetcdd; mv {odd.DATA}/member /root; "
+        self.sh(f"{STOP_DAEMON} dh-etcd; mv {odd.DATA}/member /root; "
                 f"mount -t tmpfs -o size=600M,mode=700,uid=etcd,gid=irisadmin data {odd.DATA}; "
                 f"mv /root/member {odd.DATA}; systemctl start dh-etcd")
         client = Client(self.lab)

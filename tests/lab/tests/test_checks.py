@@ -6,7 +6,7 @@ import json
 import re
 import unittest
 
-from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, members, states
+from support import FOUND, REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, At, LabCase, address, members, states
 
 from dhlab import etcd
 from dhlab.client import Client
@@ -236,7 +236,7 @@ class Room(ChecksCase):
     lab_options = {"hosts": 1, "members": 1}
 
     def test_backups_leave_etcd_its_room(self):
-        self.sh("dh1", "systemctl stop dh-etcd dhetcdd; cp -a /var/lib /root/lib; mount -t tmpfs -o size=1G,mode=755 "
+        self.sh("dh1", f"{STOP_DAEMON} dh-etcd; cp -a /var/lib /root/lib; mount -t tmpfs -o size=1G,mode=755 "
                        "var /var/lib; cp -a /root/lib/. /var/lib; systemctl start dh-etcd")
         self.assertEqual(self.dhetcd("backup").returncode, SUCCEEDED)
         self.assertEqual(self.doctor(), {})

@@ -5,7 +5,7 @@ import json
 import time
 import unittest
 
-from support import REFUSED, SUCCEEDED, WARNING, LabCase
+from support import REFUSED, STOP_DAEMON, SUCCEEDED, WARNING, LabCase
 
 
 class Daemon(LabCase):
@@ -17,7 +17,7 @@ class Daemon(LabCase):
         done = self.dhetcd("backup")
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         backup, jobs = self.newest_job(), self.lab.host("dh1").path("/var/lib/dhetcd/jobs")
-        self.lab.exec("dh1", ["systemctl", "stop", "dhetcdd"])
+        self.lab.exec("dh1", STOP_DAEMON.split())
         for number in range(1, 4001):
             old = {**backup, "job": f"{number:08x}", "queued_usec": backup["queued_usec"] - number}
             (jobs / old["job"]).mkdir()

@@ -6,7 +6,7 @@ import contextlib
 import json
 import unittest
 
-from support import REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
+from support import REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, LabCase, address, members, states
 from hardening import INSTALLER, harden
 
 USERS = "/usr/illumon/latest/bin/dh_users"
@@ -80,7 +80,7 @@ class ClosedUsers(HardenedCase):
         return self.answer()
 
     def answer(self):
-        self.sh("dh1", "systemctl stop dhetcdd")
+        self.sh("dh1", STOP_DAEMON)
         done = self.lab.exec("dh1", ["busctl", "--json=short", "call", "org.dhetcd1", "/org/dhetcd1",
                                      "org.dhetcd1.Host", "AdminUser", "s", "{}"], check=False)
         return json.loads(json.loads(done.stdout)["data"][0])["user"] if done.returncode == 0 else done.stderr
@@ -185,7 +185,7 @@ class FailingUnits(HardenedCase):
         self.check("dh1", "installer", "install", f"--installer-dir={INSTALLER}")
 
     def test_daemon(self):
-        self.sh("dh2", "systemctl stop dhetcdd")
+        self.sh("dh2", STOP_DAEMON)
         with self.broken("dh2", "dhetcdd", "WorkingDirectory=/missing-folder\nRestart=no\nExecStartPre="):
             said = self.said("plan", address(2), expect=REFUSED)
         self.sh("dh2", "systemctl reset-failed dhetcdd")

@@ -4,7 +4,7 @@
 import re
 import unittest
 
-from support import CONF, FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, USAGE, LabCase, address, run
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, USAGE, LabCase, address, run
 
 KEY, KNOWN, PINNED = "/etc/dhetcd/ssh/id_ed25519", "/etc/ssh/ssh_known_hosts", "/etc/dhetcd/known_hosts"
 MADE_KEY = "/etc/dhetcd/ssh/id_ecdsa"  # of a type that hosts in FIPS mode accept, too
@@ -98,7 +98,7 @@ class Hints(LabCase):
         self.lab.write("dh3", broken, "[Service]\nExecStartPre=/bin/false\n")
         self.addCleanup(self.lab.exec, "dh3", [
             "sh", "-c", f"rm {broken}; systemctl daemon-reload; systemctl reset-failed; systemctl restart dhetcdd"])
-        self.lab.exec("dh3", ["sh", "-c", "systemctl stop dhetcdd; systemctl daemon-reload"])
+        self.lab.exec("dh3", ["sh", "-c", f"{STOP_DAEMON}; systemctl daemon-reload"])
         self.assertIn("Failed to start", self.type(self.hint("on that host, see: journalctl -u dhetcdd") + " --no-pager", host="dh3"))
 
     def test_host_key_not_known(self):

@@ -11,7 +11,7 @@ import ssl
 import time
 import unittest
 
-from support import CONF, LAB, REFUSED, SUCCEEDED, LabCase, address, prepare_operators
+from support import CONF, LAB, REFUSED, STOP_DAEMON, SUCCEEDED, LabCase, address, prepare_operators
 from webhook import Webhook
 from dhlab import extras
 
@@ -70,7 +70,7 @@ class Copies(NightCase):
 
     def test_2_room_and_logins(self):
         """dh2 has room for a copy, but not for etcd beside it. Neither it nor dh3 has an ssh key."""
-        self.sh("systemctl stop dh-etcd dhetcdd; mkdir /small; mount -t tmpfs -o size=600M,mode=755 small /small; "
+        self.sh(f"{STOP_DAEMON} dh-etcd; mkdir /small; mount -t tmpfs -o size=600M,mode=755 small /small; "
                 "for d in etcd dhetcd; do cp -a /var/lib/$d /small; mount --bind /small/$d /var/lib/$d; done; "
                 "fallocate -l 100M /small/filler; systemctl start dh-etcd", "dh2")
         self.lab.write("dh3", CONF, "[backup]\nDirectory=/srv/absent\n")
@@ -283,10 +283,10 @@ class Monitoring(NightCase):
 
     @contextlib.contextmanager
     def full_disk(self):
-        self.sh("systemctl stop dhetcdd; cd /var/lib; mkdir -p dhetcd; mount -t tmpfs -o size=1M,mode=700 full dhetcd; "
+        self.sh(f"{STOP_DAEMON}; cd /var/lib; mkdir -p dhetcd; mount -t tmpfs -o size=1M,mode=700 full dhetcd; "
                 "echo >dhetcd/failpoints.hit; ! cat /dev/zero >dhetcd/filler")  # a failpoint aborts without its page
         yield
-        self.sh("systemctl stop dhetcdd; umount /var/lib/dhetcd")
+        self.sh(f"{STOP_DAEMON}; umount /var/lib/dhetcd")
 
     def test_1_fifty_mails(self):
         """Half are of jobs, some of those through a unit that was copied as dhetcd 1.1 asked for."""

@@ -7,7 +7,7 @@ import re
 import time
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, STUCK, At, RealHostCase, address, members, states
+from support import CONF, REFUSED, ROLLED_BACK, STOP_DAEMON, STUCK, At, RealHostCase, address, members, states
 from dhlab import fingerprint, run
 from dhlab.client import Client
 from dhlab.grpc import field
@@ -36,7 +36,7 @@ class HostCase(RealHostCase):
     def set_proxy(self, *variables, path="/etc/systemd/system.conf.d/proxy.conf", text="[Manager]\nDefaultEnvironment={}\n"):
         self.lab.write("dh2", path, text.format(" ".join(variables)))
         self.lab.exec("dh2", ["systemctl", "daemon-reexec"])
-        self.lab.exec("dh2", ["systemctl", "stop", "dhetcdd"])  # it would go by itself after a while
+        self.lab.exec("dh2", STOP_DAEMON.split())  # it would go by itself after a while
 
     def add_and_check(self):
         self.add(address(2))

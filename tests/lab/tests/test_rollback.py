@@ -5,7 +5,7 @@ restarted for it."""
 import time
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, At, LabCase, When, address, members, states
+from support import CONF, REFUSED, ROLLED_BACK, STOP_DAEMON, At, LabCase, When, address, members, states
 
 MEMBERS, NEW = ("dh1", "dh2", "dh3"), "dh4"
 
@@ -61,10 +61,10 @@ class Faults:
         def fill():
             self.lab.exec("dh1", ["mkdir", "-p", jobs])
             self.lab.exec("dh1", ["mount", "-t", "tmpfs", "-o", "size=640k", "tmpfs", jobs])
-            self.lab.exec("dh1", ["systemctl", "stop", "dhetcdd"])
+            self.lab.exec("dh1", STOP_DAEMON.split())
 
         def empty():
-            self.lab.exec("dh1", ["systemctl", "stop", "dhetcdd"])
+            self.lab.exec("dh1", STOP_DAEMON.split())
             self.lab.exec("dh1", ["umount", "-l", jobs])
         before, list_before = states(self.lab), members(self.lab)
         fill()
@@ -144,7 +144,7 @@ class Faults:
             self.lab.exec("dh3", ["dd", "if=/dev/zero", f"of={state}/filler", "bs=1k"], check=False)
 
         def inject():
-            self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"])
+            self.lab.exec("dh3", STOP_DAEMON.split())
             self.lab.exec("dh3", ["mkdir", "-p", state])
             self.lab.exec("dh3", ["mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", state])
             events.append(At(self, "run.unpack.before-intent", fill))
@@ -153,7 +153,7 @@ class Faults:
         def fix():
             for e in events:
                 e.done()
-            self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"])
+            self.lab.exec("dh3", STOP_DAEMON.split())
             self.lab.exec("dh3", ["umount", "-l", state])
         self.check_undone("unpack", inject, fix, says=["No space left"])
 
@@ -248,7 +248,7 @@ class Faults:
         def inject():
             steps = [f"mkdir -p {small}", f"mount -t tmpfs -o size=4m tmpfs {small}"]
             steps += [f"cp -a --parents {path} {small}; mount --bind {small}{path} {path}" for path in etc]
-            self.lab.exec("dh3", ["sh", "-ec", "; ".join(["systemctl stop dhetcdd", *steps])])
+            self.lab.exec("dh3", ["sh", "-ec", "; ".join([STOP_DAEMON, *steps])])
             self.lab.break_script(NEW, "enable_dh_etcd_systemd", "fail")
             fill = ["dd", "if=/dev/zero", f"of={small}/filler", "bs=1k"]
             filled.append(At(self, "run.unpack.applied", lambda: self.lab.exec("dh3", fill, check=False)))
@@ -256,7 +256,7 @@ class Faults:
         def fix():
             filled[0].done()
             self.lab.fix(NEW, "enable_dh_etcd_systemd")
-            self.lab.exec("dh3", ["systemctl", "stop", "dhetcdd"])
+            self.lab.exec("dh3", STOP_DAEMON.split())
             for path in etc:  # what is there now is what is looked at
                 self.lab.exec("dh3", ["sh", "-ec", f"umount -l {path}; rm -r {path}; cp -a {small}{path} {path}"])
             self.lab.exec("dh3", ["umount", "-l", small])
