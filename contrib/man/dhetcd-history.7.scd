@@ -34,6 +34,9 @@ A host that has missed entries brings itself in line with the last one. Nothing 
 A former member keeps asking at boot and by the timer, as long as the members accept its login. So its clients follow later changes of
 members and certificates, up to five minutes late.
 
+A host that was left out, and whose machine is later reverted to an earlier snapshot, is treated as on its first return. No other host
+waits for it by then, so this needs its own ssh key.
+
 A host that belongs to another installation by then is left alone, and so is one that was added again by hand. A host with dhetcd 1.0 or
 1.1 keeps no history, so another host does all this for it. With 1.0 its client folders stay as they are until it is upgraded.
 
@@ -62,6 +65,9 @@ the members, revision, keys and last entry of each side. Choose one, and name an
 
 The command works on either side. Writes are not merged; the side that goes keeps its data beside its data directories.
 
+A side that is unreachable when it is abandoned stops on its return, even if it serves then. But the decision covers only the entries
+that the side was seen to have. If a job has changed it since, its own *abandon* included, the split is reported again.
+
 A rescue without a backup keeps etcd's cluster ID. So etcd itself tells old members that reach the rescued one that they were removed, and
 they exit, with their data in place. If their side stays, *abandon* starts them again. To go on with the old members while the rescued
 one is off, first run *dhetcd remove* for it there.
@@ -75,12 +81,15 @@ _/var/lib/dhetcd/history.jsonl_
 	A line with the format, which is 2, and a line for each entry. An entry's ID is its number and a checksum of itself and its
 	parent's ID. A history that is damaged, has a later format or exceeds 24 MiB (over 20,000 entries with three members) is reported,
 	and never acted on. To fetch it again from the other hosts, rename it to _history.jsonl.damaged_ and run *dhetcd recover --all*.
+	If this host has no ssh key, run that command on one that has. If no other host has the history, hosts that were left out are
+	forgotten: keep them off, or disable their *dh-etcd.service*.
 
 _/var/lib/dhetcd/history.jsonl.ID_
 	An earlier history of this host whose last entries were replaced, as those of an abandoned side are.
 
 _/var/lib/dhetcd/history-state.json_
-	What only this host knows: whether it has to catch up, whom it has heard of, and who is on another side.
+	What only this host knows: whether it has to catch up, whom it has heard of, and who is on another side. If it is damaged,
+	rename this file alone.
 
 _/var/lib/dhetcd/renewal.tgz_
 	The package of a renewal's first phase, on each of its hosts.

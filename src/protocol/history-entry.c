@@ -14,6 +14,7 @@ DEFINE_RECORD(EntryHost, entry_host,
         FIELD(left_out, .empty = EMPTY_OMIT),
         FIELD(abandoned, .empty = EMPTY_OMIT),
         FIELD(missed, .empty = EMPTY_OMIT),
+        FIELD(seen),
         FIELD(hostname),
         FIELD(name),
         FIELD(peer_url),
@@ -64,7 +65,8 @@ DEFINE_RECORD(HistoryState, history_state,
         FIELD(failure),
         FIELD(heard, .empty = EMPTY_OMIT),
         FIELD(served_without, .empty = EMPTY_OMIT),
-        FIELD(rivals, .empty = EMPTY_OMIT));
+        FIELD(rivals, .empty = EMPTY_OMIT),
+        FIELD(rivals_last));
 
 DEFINE_RECORD(HistoryStatus, history_status,
         FIELD(last),
@@ -75,6 +77,10 @@ DEFINE_RECORD(HistoryStatus, history_status,
 
 unsigned entry_number(const char *id) {
         return id ? (unsigned) strtoul(id, NULL, 10) : 0;
+}
+
+const char *entry_later(const char *a, const char *b) {
+        return a && entry_number(a) >= entry_number(b) ? a : b;
 }
 
 EntryHost *entry_find_host(const HistoryEntry *e, const char *address) {

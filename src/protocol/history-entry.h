@@ -22,6 +22,7 @@ typedef struct EntryHost {
         bool left_out;       /* etcd has not removed it, so it could serve together with others that were left out */
         bool abandoned;      /* a person has decided that it stops, even if it is in use */
         unsigned missed;     /* the number of the last entry that was made without it; 0: it has been heard of since */
+        const char *seen;    /* the last entry of its side that was known when it was abandoned; NULL: any */
 
         const char *hostname, *name, *peer_url, *client_url;
         const char *certificate; /* a digest of its client port's certificates */
@@ -74,7 +75,8 @@ typedef struct HistoryEntry {
 } HistoryEntry;
 DECLARE_RECORD(HistoryEntry, history_entry);
 
-unsigned entry_number(const char *id); /* 0 for NULL */
+unsigned entry_number(const char *id);                 /* 0 for NULL */
+const char *entry_later(const char *a, const char *b); /* the ID with the higher number; either may be NULL */
 EntryHost *entry_find_host(const HistoryEntry *e, const char *address);
 bool entry_has_member(const HistoryEntry *e, const char *address);
 char **entry_members(const HistoryEntry *e); /* their addresses; NULL on OOM */
@@ -96,6 +98,7 @@ typedef struct HistoryState {
         char *const *heard;          /* "ADDRESS NUMBER": hosts that have got the entry that they had missed */
         char *const *served_without; /* the members that it could not reach while its etcd had a quorum */
         char *const *rivals;         /* the hosts on the other side of a split */
+        const char *rivals_last;     /* the last entry that they were seen to have */
 } HistoryState;
 DECLARE_RECORD(HistoryState, history_state);
 

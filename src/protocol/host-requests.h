@@ -87,6 +87,7 @@ typedef struct NoteHistoryRequest {
         const char *expect;
         const char *failure;
         char *const *heard, *const *served_without, *const *rivals;
+        const char *rivals_last; /* goes with `rivals` */
         bool caught_up;
         bool in_line; /* dhetcd-history.service has nothing left to do */
         bool wake;    /* it is started, unless it runs */

@@ -12,7 +12,8 @@ static char *const addresses[] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };
 /* A word is an entry: the digit of its job, a letter for each of three hosts, and flags.
  *
  * Hosts: m member, l leaves, - no part; as a capital, the host is lost.
- * Flags: f founds, o open, b back, i imported, x of another installation, ! abandons, a digit ends that job. */
+ * Flags: f founds, o open, b back, i imported, x of another installation, ! abandons, a digit ends that job.
+ * After !, each + is an entry that the abandoned side was seen to have; without any, all are given up. */
 static void append(History *h, const char *word) {
         char job[] = "0000000?", ended[] = "0000000?";
         const char *flags = word + 4, *digit = strpbrk(flags, "123456789");
@@ -49,7 +50,13 @@ static void append(History *h, const char *word) {
         assert_int_equal(entry_begin(&e, h, &(HistoryState){}), 0);
         assert_int_equal(entry_take_roster(&e, &(RosterRecord){ .hosts = hosts, .n_hosts = n }, false), 0);
         FOREACH_ITEM (host, &e, hosts)
-                host->abandoned = host->left_by && strchr(flags, '!');
+                if (host->left_by && strchr(flags, '!')) {
+                        size_t seen = strspn(strchr(flags, '!') + 1, "+");
+
+                        host->abandoned = true;
+                        host->missed = e.number;
+                        host->seen = seen > 0 ? pool_format(&e.pool, "%zu-0", seen) : NULL;
+                }
         assert_int_equal(entry_end(&e, h), 0);
         assert_int_equal(history_append(h, &e, NULL), 0);
 }
@@ -76,6 +83,12 @@ static void test_compare(void **state) {
                 { "1mLLf", "2Lmm", KIN_SPLIT },
                 { "1mmm 2mLLf", "1mmm 3LmLf", KIN_SPLIT },
                 { "2Lmm 3Lmm!", "1mLLf", KIN_AHEAD },
+                { "2Lmm!+", "1mLLf", KIN_AHEAD },
+                { "2Lmm!+", "1mLLf 3m--", KIN_SPLIT }, /* the abandoned side has gone on */
+                { "2Lmm!+ 4Lmm!++", "1mLLf 3m--", KIN_AHEAD },
+                { "1mmm 2mLLf 3mLL!+", "1mmm 4Lmm!++", KIN_SPLIT }, /* each has abandoned the other */
+                { "1mmm 2mLLf 3mLL!+ 5mLL!++", "1mmm 4Lmm!++", KIN_AHEAD },
+                { "1mmm 2Lmm!+ 3-mm", "1mmm 4Lmm!+", KIN_AHEAD },  /* two hosts of one side have */
                 { "1Mmmb1", "1mmmfo", KIN_AHEAD },                 /* a takeover has gone back */
                 { "2LmLf1", "1mmmfo 1mMmf", KIN_AHEAD },           /* a restore has ended the job */
                 { "2LmLf1", "1mmmf 3mLm", KIN_SPLIT },             /* but its side has gone on */
@@ -117,6 +130,15 @@ static void test_state(void **state) {
         assert_false(entry_has_member(&h.last, addresses[2]));
         append(&h, "5mmm");
         assert_true(entry_has_member(&h.last, addresses[2]));
+}
+
+static void test_added_again_by_hand(void **state) {
+        _cleanup_(history_done) History h = make("1mmm 2mll 3mLLf");
+        const EntryHost *third = entry_find_host(&h.last, addresses[2]);
+
+        assert_string_equal(third->left_by, "00000003");
+        assert_true(third->left_out);
+        assert_int_equal(third->missed, 3);
 }
 
 static void test_fate(void **state) {
@@ -211,9 +233,13 @@ static void test_import_of_notes(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_compare),  cmocka_unit_test(test_state),
-                cmocka_unit_test(test_fate),     cmocka_unit_test(test_any_damage),
-                cmocka_unit_test(test_format_2), cmocka_unit_test(test_import_of_notes),
+                cmocka_unit_test(test_compare),
+                cmocka_unit_test(test_state),
+                cmocka_unit_test(test_fate),
+                cmocka_unit_test(test_any_damage),
+                cmocka_unit_test(test_format_2),
+                cmocka_unit_test(test_import_of_notes),
+                cmocka_unit_test(test_added_again_by_hand),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

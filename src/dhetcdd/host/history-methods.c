@@ -31,7 +31,8 @@ static int read_undamaged(HostOperation *op, Own *own) {
                 return r;
 
         if (own->status.damage)
-                return fail(&op->why, -EBADMSG, "%s; on that host, run: " HISTORY_REPAIR, own->status.damage);
+                return fail(&op->why, -EBADMSG, "%s; on that host, run: %s", own->status.damage,
+                            history_repair(own->status.damage));
         return 0;
 }
 
@@ -258,6 +259,7 @@ static int take_rivals(HostOperation *op, HistoryState *state) {
         if ((strv_length(rivals) > 0) != (strv_length(state->rivals) > 0))
                 call_doctor(op);
         state->rivals = rivals;
+        state->rivals_last = *rivals ? op->request.note_history.rivals_last : NULL;
         return 0;
 }
 

@@ -163,9 +163,8 @@ int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_e
 
         r = history_load(HISTORY_PATH, &history, &why);
         if (r < 0)
-                return sd_bus_error_setf(error, DHETCD_ERROR_FAILED,
-                                         "%s. To fetch it from the other hosts, run: " HISTORY_REPAIR,
-                                         error_text(why, r));
+                return sd_bus_error_setf(error, DHETCD_ERROR_FAILED, "%s. To fetch it from the other hosts, run: %s",
+                                         error_text(why, r), history_repair(error_text(why, r)));
 
         r = history_list_changes(&history, &list);
         if (r < 0)

@@ -12,14 +12,25 @@ typedef struct Branch {
         bool matters, founds;
 } Branch;
 
+/* Returns the member of the entry that a person has given up last in the other history, or NULL. */
+static const EntryHost *find_abandoned(const History *other, unsigned common, const HistoryEntry *e) {
+        const EntryHost *found = NULL;
+
+        FOREACH_ITEM (host, &other->last, hosts)
+                if (host->abandoned && host->missed > (found ? found->missed : common) &&
+                    entry_has_member(e, host->address))
+                        found = host;
+        return found;
+}
+
+/* Giving up a side does not cover what that side has done since it was last seen. */
 static int is_known_to(const History *other, unsigned common, const HistoryEntry *e) {
+        const EntryHost *abandoned = find_abandoned(other, common, e);
         _cleanup_(history_entry_done) HistoryEntry found = {};
         int r;
 
-        /* A person has given up the side that made the entry. */
-        FOREACH_ITEM (host, &other->last, hosts)
-                if (host->abandoned && host->missed > common && entry_has_member(e, host->address))
-                        return true;
+        if (abandoned && (!abandoned->seen || e->number <= entry_number(abandoned->seen)))
+                return true;
 
         r = history_find_job(other, e->job, common, &found);
         if (r <= 0)
@@ -42,6 +53,17 @@ static bool matters(const HistoryEntry *e, const HistoryEntry *other) {
         return false;
 }
 
+/* An abandoned member that takes part in a job belongs to a cluster of its own. */
+static bool is_of_own_cluster(const History *other, unsigned common, const HistoryEntry *e) {
+        FOREACH_ITEM (host, e, hosts) {
+                const EntryHost *there = entry_find_host(&other->last, host->address);
+
+                if (host->member && host->missed == 0 && there && there->abandoned && there->missed > common)
+                        return true;
+        }
+        return e->founds;
+}
+
 static int find_branch(const History *h, const History *other, unsigned common, Branch *ret) {
         *ret = (Branch){};
         for (unsigned n = h->n; n > common; n--) {
@@ -61,7 +83,7 @@ static int find_branch(const History *h, const History *other, unsigned common, 
 
                 ret->length++;
                 ret->matters |= matters(&e, &other->last);
-                ret->founds |= e.founds;
+                ret->founds |= is_of_own_cluster(other, common, &e);
         }
         return 0;
 }

@@ -194,6 +194,14 @@ int history_find_job(const History *h, const char *job, unsigned skip, HistoryEn
         return 0;
 }
 
+unsigned history_missed_by(const History *h, const EntryHost *host) {
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+        if (host->missed > 0 || !host->left_out || !host->left_by)
+                return host->missed;
+        return history_find_job(h, host->left_by, 0, &entry) > 0 ? entry.number : 0;
+}
+
 /* ---- the files ---- */
 
 int history_load(const char *path, History *ret, char **reterr) {
@@ -273,6 +281,12 @@ int history_read_own(History *ret, HistoryStatus *ret_status) {
 
         ret_status->last = pool_strdup(&ret_status->pool, history_last_id(ret));
         return ret_status->last ? 0 : -ENOMEM;
+}
+
+#define REPAIR(path) "mv " path " " path ".damaged && dhetcd recover --all"
+
+const char *history_repair(const char *damage) {
+        return strstr(damage, HISTORY_STATE_PATH) ? REPAIR(HISTORY_STATE_PATH) : REPAIR(HISTORY_PATH);
 }
 
 bool history_has_decision(const char *job) {

@@ -12,7 +12,6 @@
 #define UNFINISHED_PACKAGE DHETCD_STATE_DIR "/renewal.tgz" /* the name that 1.1.0 gave it */
 #define HISTORY_UNIT "dhetcd-history.service"
 #define HISTORY_IN_LINE "/run/dhetcd/in-line" /* while this file exists, that unit has nothing to do */
-#define HISTORY_REPAIR "mv " HISTORY_PATH " " HISTORY_PATH ".damaged && dhetcd recover --all"
 
 #define HISTORY_FORMAT 2
 #define HISTORY_SIZE_MAX (24U * 1024U * 1024U) /* one message of the bus carries that much */
@@ -57,8 +56,15 @@ unsigned history_common(const History *a, const History *b);
 /* Finds the last entry after the first `skip` that is of this job, or ends it. Returns 1, or 0 if there is none. */
 int history_find_job(const History *h, const char *job, unsigned skip, HistoryEntry *ret) _must_check_;
 
+/* Returns the number of the last entry that a host of the last entry must catch up with if it lacks it, or 0. A host
+ * that was left out may lack that entry although it was heard of: its machine may be reverted to a snapshot. */
+unsigned history_missed_by(const History *h, const EntryHost *host);
+
 /* Reads this host's history and state. A history that cannot be read is left empty, and the status says why. */
 int history_read_own(History *ret, HistoryStatus *ret_status) _must_check_;
+
+/* Returns the command that sets the damaged file aside, and asks the other hosts. */
+const char *history_repair(const char *damage);
 
 /* Returns whether this host's history has the decision that the job goes forward. */
 bool history_has_decision(const char *job);

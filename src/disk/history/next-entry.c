@@ -47,7 +47,7 @@ EntryHost *entry_add_host(HistoryEntry *e, const char *address) {
 
 void entry_set_member(EntryHost *host) {
         host->member = true;
-        host->left_by = NULL;
+        host->left_by = host->seen = NULL;
         host->left_out = host->abandoned = false;
 }
 
@@ -67,6 +67,10 @@ static void describe_node(EntryHost *host, const RosterHost *from) {
 
 static void take_host(const HistoryEntry *e, EntryHost *host, const RosterHost *from, bool removed) {
         bool leaves = from->leaves && (!e->back || removed);
+
+        /* A former member that is among those to be left out was added again by hand. */
+        if (leaves && e->founds && host->left_by && host->missed == 0 && !streq(host->left_by, e->job))
+                entry_set_member(host);
 
         /* A host that had left before misses nothing new, and is a member again only by taking part in a job. */
         if (host->left_by && from->lost && (from->leaves || from->member))

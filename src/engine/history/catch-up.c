@@ -246,7 +246,7 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
 static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         int r;
 
-        if (c->self->left_by && c->self->missed >= c->peer->status.state.behind) {
+        if (c->self->left_by && history_missed_by(c->history, c->self) >= c->peer->status.state.behind) {
                 /* A retry may come days after the judgment. */
                 if (c->peer->status.state.failure && !c->self->abandoned &&
                     peer_is_listed_by_etcd(c->exchange, c->peer))

@@ -48,6 +48,15 @@ static int list_rivals(Exchange *x, const Peer *p, char ***ret) {
         return 0;
 }
 
+const char *peer_rivals_last(const Exchange *x, const Peer *p) {
+        const char *last = p->status.state.rivals_last;
+
+        FOREACH_PEER (other, x)
+                if (peers_are_rivals(p, other))
+                        last = entry_later(history_last_id(peer_goal(other)), last);
+        return last;
+}
+
 /* A member that has the same history has not gone on as a cluster of its own. */
 static int list_still_unmet(Exchange *x, const Peer *p, char ***ret) {
         STRV_FOREACH (address, p->status.state.served_without) {
@@ -80,6 +89,7 @@ static int tell_of_others(Exchange *x, Peer *p, bool quiet) {
         const NoteHistoryRequest note = {
                 .expect = p->status.last,
                 .rivals = rivals,
+                .rivals_last = peer_rivals_last(x, p),
                 .served_without = strv_length(unmet) < strv_length(state->served_without) ? unmet : NULL,
                 .wake = state->behind > 0 && !state->failure && !(quiet && p->own),
         };

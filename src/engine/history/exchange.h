@@ -73,6 +73,9 @@ bool peers_are_rivals(const Peer *a, const Peer *b);
 /* Returns whether the peer's member is a voter that knows a leader, or may be. */
 bool peer_has_quorum(Exchange *x, const Peer *p);
 
+/* Returns whether the peer's member has served for less than RETURN_GRACE. */
+bool peer_has_just_returned(const Exchange *x, const Peer *p);
+
 /* Returns a new etcd client, since a token of one cluster gets no answer from another; NULL on OOM. On a host without a
  * root client it can only read metrics. */
 EtcdClient *exchange_open_etcd(Exchange *x);
@@ -81,6 +84,9 @@ EtcdClient *exchange_open_etcd(Exchange *x);
 char *peer_client_url(const Peer *p);
 
 /* ---- exchange.c ---- */
+
+/* Returns the last entry that the peer's rivals are known to have, or NULL. */
+const char *peer_rivals_last(const Exchange *x, const Peer *p);
 
 /* Gives each peer its history, and tells it of its rivals. With `quiet` the caller brings this host in line itself. */
 int exchange_deliver(Exchange *x, bool quiet) _must_check_;

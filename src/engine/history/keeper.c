@@ -53,13 +53,14 @@ static void notify_of_stop(const EntryHost *host) {
 
 static void report_return(const History *history, Peer *p) {
         const EntryHost *host = peer_in_entry(p, &history->last);
+        unsigned number = host ? history_missed_by(history, host) : 0;
         _cleanup_(history_entry_done) HistoryEntry missed = {};
         _cleanup_(host_facts_done) HostFacts facts = {};
 
-        if (!host || host->missed == 0 || p->exempt || history_get(history, host->missed, &missed) < 0)
+        if (number == 0 || p->exempt || history_get(history, number, &missed) < 0)
                 return;
 
-        if (p->own && host->missed < p->status.state.behind) /* it has only followed later entries */
+        if (p->own && number < p->status.state.behind) /* it has only followed later entries */
                 return;
 
         log_event(EVENT_HOST_RESTORED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
@@ -185,6 +186,34 @@ static bool is_absent_member(Exchange *x, const Peer *p) {
         return !url || !exchange_open_etcd(x) || !inspect_peer_answers(INSPECTOR(x->work), url);
 }
 
+/* Returns 0 if the member does not answer. */
+static uint64_t etcd_cluster_of(Exchange *x, const Peer *p) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        _cleanup_free_ char *url = peer_client_url(p);
+
+        if (!url || !exchange_open_etcd(x) || etcd_status(x->work->etcd, url, LIVENESS_TIMEOUT, &status, NULL) < 0)
+                return 0;
+        return status.cluster_id;
+}
+
+/* A member whose history cannot be read from here may serve another cluster. Some host with an ssh key gets the time
+ * to stop this side before it counts as in use. */
+static bool serves_apart(Exchange *x, const Peer *p, Round *round) {
+        const Peer *own = x->peers;
+        uint64_t ours, theirs;
+
+        if (peer_answers(p) || !peer_knows_member(own, p->address))
+                return false;
+        if (streq(own->facts.unit.active_state, "activating") || peer_has_just_returned(x, own)) {
+                round->pending = true;
+                return false;
+        }
+
+        ours = etcd_cluster_of(x, own);
+        theirs = ours != 0 ? etcd_cluster_of(x, p) : 0;
+        return theirs != 0 && theirs != ours;
+}
+
 /* A history that ends in a decision of a minority is not passed on, and so neither is an earlier rescue or restore. */
 static bool withholds_expulsion(const Exchange *x, const Peer *p) {
         const HistoryEntry *last = &p->history.last;
@@ -207,9 +236,12 @@ static int note_absent_members(Exchange *x, Round *round, char ***ret_served_wit
                 return 0;
 
         FOREACH_PEER (p, x) {
-                if (is_absent_member(x, p) && (strv_append(&absent, p->address) < 0 || watch(round, p) < 0))
+                bool off = is_absent_member(x, p);
+
+                if (off && watch(round, p) < 0)
                         return -ENOMEM;
-                if (withholds_expulsion(x, p) && strv_append(&absent, p->address) < 0)
+                if ((off || withholds_expulsion(x, p) || serves_apart(x, p, round)) &&
+                    strv_append(&absent, p->address) < 0)
                         return -ENOMEM;
         }
         if (!absent)
@@ -260,7 +292,8 @@ static int run_round(Exchange *x, Round *round, char **reterr) {
 
         if (own->status.damage) {
                 log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){},
-                          "%s. To fetch the history from the other hosts, run: " HISTORY_REPAIR, own->status.damage);
+                          "%s. To set it aside and ask the other hosts, run: %s", own->status.damage,
+                          history_repair(own->status.damage));
                 return 0;
         }
 

@@ -128,7 +128,7 @@ bool peer_is_listed_by_etcd(Exchange *x, const Peer *p) {
 /* ---- whether a side may be in use ---- */
 
 /* Both times are of the peer's own clock. An old release does not ask at its boot, so somebody must have watched. */
-static bool has_just_returned(const Exchange *x, const Peer *p) {
+bool peer_has_just_returned(const Exchange *x, const Peer *p) {
         if (p->old && !strv_contains(x->seen_off, p->address))
                 return false;
         if (p->facts.unit.ready_usec == 0)
@@ -194,7 +194,7 @@ static bool may_be_in_use(Exchange *x, const Peer *p, const EntryHost *self) {
                 return false; /* a person has switched it off */
         if (was_reported(x, p, self) || has_served_unwatched(p, self) || has_unknown_origin(p))
                 return true;
-        if (self->left_out && has_just_returned(x, p))
+        if (self->left_out && peer_has_just_returned(x, p))
                 return false;
         if (!peer_has_quorum(x, p))
                 return false;
@@ -209,7 +209,7 @@ static void judge_peer(Exchange *x, Peer *p) {
         const History *offer = &p->source->history;
         const EntryHost *self = peer_in_entry(p, &offer->last);
 
-        if (!self || !self->left_by || self->missed <= history_common(offer, &p->history))
+        if (!self || !self->left_by || history_missed_by(offer, self) <= history_common(offer, &p->history))
                 return;
         if (p->old && !host_is_awaited(&p->source->status.state, self))
                 return;
@@ -248,8 +248,9 @@ static bool has_exited_from_quorum(const Exchange *x, const Peer *p) {
                 voters += streq(host->left_by, left_out_by(p));
         FOREACH_PEER (other, x)
                 if (streq(left_out_by(other), left_out_by(p)))
-                        running += other->facts.unit.served_usec >= RETURN_GRACE ||
-                                   (streq(other->facts.unit.active_state, "active") && !has_just_returned(x, other));
+                        running +=
+                                other->facts.unit.served_usec >= RETURN_GRACE ||
+                                (streq(other->facts.unit.active_state, "active") && !peer_has_just_returned(x, other));
         return running > voters / 2;
 }
 

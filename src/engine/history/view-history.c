@@ -10,6 +10,15 @@ static bool is_former_member(const ViewHost *h, const EntryHost *host) {
         return h->facts.has_config && entry_number(h->facts.history.last) > 0 && !(host && host->member);
 }
 
+/* Without an ssh key it cannot fetch the entries itself. After an upgrade the hosts have yet to share their imports. */
+static bool has_lost_entries(const ViewHost *h, const History *history) {
+        const HistoryStatus *status = &h->facts.history;
+
+        if (!status->last || status->damage || h->facts.lock.job || !h->facts.has_config || history->last.imported)
+                return false;
+        return entry_has_member(&history->last, h->address) && entry_number(status->last) < history->n;
+}
+
 /* A host that the history does not name, such as a new node, has nothing to catch up with. */
 static bool hosts_agree(const View *v) {
         _cleanup_(history_done) History own = {};
@@ -31,7 +40,7 @@ static bool hosts_agree(const View *v) {
                         return true; /* a check reports the damage */
                 loaded = true;
                 host = entry_find_host(&own.last, h->address);
-                if (is_former_member(h, host))
+                if (is_former_member(h, host) || has_lost_entries(h, &own))
                         return false;
                 if (!history_has(&own, status->last ?: ENTRY_NONE) ||
                     (host && host->missed > entry_number(status->last)))
@@ -133,6 +142,8 @@ int view_gather_sides(Work *w, View *v, char **reterr) {
 
                 if (h && host && !p->old)
                         h->misses_entries = host->missed > history_common(peer_goal(p), &p->history);
+                if (h && peer_goal(p) != &p->history && has_lost_entries(h, peer_goal(p)))
+                        h->misses_entries = true;
                 if (h && p->own && is_former_member(h, host) && !h->facts.lock.job && peer_goal(p) != &p->history)
                         h->misses_entries = true;
         }

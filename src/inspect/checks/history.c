@@ -12,7 +12,7 @@ void check_history_damaged(Examiner *e, const ViewHost *h) {
 
         if (damage)
                 finding_command(finding_add(e, h->address, NULL, "%s", damage), h->this_host ? NULL : h->address,
-                                HISTORY_REPAIR " # fetches it from the other hosts");
+                                "%s # asks the other hosts", history_repair(damage));
 }
 
 static char *number_or_unknown(int64_t n) {
@@ -61,7 +61,7 @@ void check_host_behind(Examiner *e, const ViewHost *h) {
         if (state->failure)
                 f = finding_add(e, h->address, NULL, "it cannot catch up: %s", state->failure);
         else
-                f = finding_add(e, h->address, NULL, "it was away during a job, and has not caught up yet");
+                f = finding_add(e, h->address, NULL, "it has not caught up with the cluster's history yet");
         finding_command(f, h->misses_entries ? NULL : h->address, "dhetcd recover --all");
 }
 

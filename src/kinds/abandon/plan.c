@@ -16,6 +16,7 @@ typedef struct AbandonNotes {
         const char *keeper; /* a host of the side that stays */
         char *const *going;
         char *const *listed; /* those of them that etcd still counts as members of the side that stays */
+        const char *seen;    /* the last entry of their side */
 } AbandonNotes;
 DECLARE_RECORD_PART(AbandonNotes, abandon_notes);
 
@@ -23,7 +24,8 @@ DECLARE_RECORD_PART(AbandonNotes, abandon_notes);
 DEFINE_RECORD(AbandonNotes, abandon_notes,
         FIELD(keeper),
         FIELD(going),
-        FIELD(listed));
+        FIELD(listed),
+        FIELD(seen));
 /* clang-format on */
 
 static int ask_all(Work *w, const char *address, Exchange **ret, char **reterr) {
@@ -149,6 +151,10 @@ static int find_sides_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        r = NOTE(w, abandon_notes, seen, peer_rivals_last(x, keeper), reterr);
+        if (r < 0)
+                return r;
+
         return NOTE(w, abandon_notes, keeper, keeper->address, reterr);
 }
 
@@ -198,6 +204,7 @@ static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEnt
                         return -E2BIG;
                 entry_set_left(e, host, /* left_out= */ true);
                 host->abandoned = true;
+                host->seen = NOTES(w, abandon_notes).seen;
                 host->missed = e->number;
         }
         return entry_end(e, &keeper->history);

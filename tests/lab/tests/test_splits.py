@@ -1,0 +1,87 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""No split is forgotten, and no side in use is stopped on an old decision."""
+
+from history_case import KEY, SequenceCase
+from support import REFUSED, STOP_DAEMON, address
+
+OLD = ("dh2", "dh3")
+MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/systemd/system"
+
+
+class Splits(SequenceCase):
+    def split(self):
+        """dh1 serves a restored cluster. The old members serve too, and have no entry of their own."""
+        self.restore_alone()
+        self.off("dh1")
+        self.on(*OLD)
+        self.put("dh2", "precious")
+        self.wait("dh2 has noticed", lambda: self.state("dh2").get("served_without"))
+        self.on("dh1")
+        self.wait_split("dh1", *OLD)
+
+    def test_each_side_abandons_the_other(self):
+        self.split()
+        self.off(*OLD)
+        self.do("abandon", "--yes", address(2))
+        self.off("dh1")
+        self.on(*OLD)
+        self.put("dh2", "in use")
+        self.do("abandon", "--yes", address(1), host="dh2")
+        self.wait("the split has ended here", lambda: not self.state("dh2").get("rivals"))
+
+        self.on("dh1")
+        self.wait_split("dh1", "dh2")
+        self.assertEqual([self.unit(host) for host in OLD], [["active", "enabled"]] * 2)
+        self.do("abandon", "--yes", address(1), host="dh2")
+        self.wait_retired("dh1")
+        self.assertEqual(self.get("dh1"), "in use")
+
+    def test_no_job_spans_both_sides(self):
+        self.split()
+        self.lab.exec("dh2", ["sh", "-c", "chown root /var/lib/etcd/dh/*/member/snap/db"])
+        self.assertIn("both sides", self.said("doctor", "--fix", expect=REFUSED, host="dh2"))
+        self.assertEqual(self.history("dh2"), [])
+        self.do("abandon", "--yes", address(1), host="dh2")
+        self.wait_retired("dh1")
+
+    def test_a_side_serves_while_no_host_can_log_in(self):
+        key = self.lab.read("dh1", KEY)
+        backup = self.do("backup")
+        for host in self.lab.hosts:
+            host.exec(["sh", "-c", "rm -f /etc/dhetcd/ssh/id_* /root/.ssh/id_*; sync"])
+        self.off(*OLD)
+        self.do("restore", "--yes", "--others-are-off", backup)
+        self.on(*OLD)
+
+        def has_noticed():
+            self.lab.exec("dh2", ["sh", "-c", "systemctl start dhetcd-recover.service; sleep 10"])  # as its timer does
+            return address(1) in self.state("dh2").get("served_without", [])
+
+        self.wait("dh2 has noticed", has_noticed)
+        self.off(*OLD)
+        self.lab.write("dh1", KEY, key, 0o600)
+        self.on(*OLD)
+        self.said("recover", "--all")
+        self.wait_split("dh1", "dh2")
+        self.assertEqual(self.unit("dh2")[1], "enabled")
+
+    def test_retired_hosts_are_reverted_to_a_snapshot(self):
+        self.dhetcd("doctor")  # dhetcdd makes its folder on every host
+        for host in OLD:
+            self.lab.exec(host, ["sh", "-ec", f"{STOP_DAEMON} dh-etcd; tar -C / -cSf /root/machine.tar {MACHINE}; "
+                                              "sync; systemctl start dh-etcd"])
+        self.restore_alone()
+        self.on(*OLD)
+        self.wait_retired(*OLD)
+        self.wait("dh1 has heard of them", lambda: len(self.state("dh1").get("heard", [])) == 2)
+        self.do("renew", "--yes", "--first-phase")
+        self.assertEqual(self.history()[-1]["missed"], [])
+        self.put("dh1", "current")
+
+        for host in OLD:
+            self.lab.exec(host, ["sh", "-ec", f"{STOP_DAEMON} dhetcd-recover.timer dhetcd-history; cd /; "
+                                              f"rm -rf {MACHINE}; tar -xf /root/machine.tar; sync"])
+        self.off(*OLD)
+        self.on(*OLD)
+        self.wait_retired(*OLD)
+        self.assertEqual(self.get("dh2"), "current")
