@@ -12,7 +12,8 @@ state that it left: etcd's cluster ID, the members and their certificates, the h
 and an unfinished renewal. Entries are ordered by ancestry; their times are only shown. They are never pruned.
 
 A job that has put everything back on every host leaves no entry. *dhetcd rollback* leaves one of its own. If the members were changed
-by hand, the next job records etcd's member list as an _adoption_.
+by hand, the next job records etcd's member list as an _adoption_. If etcd's cluster ID has changed too, the hosts that are no longer
+members count as left out by a restore.
 
 For *restore*, *rescue* and *renew* the entry is also the decision: a host that takes the job over goes forward if any host has it.
 For a change of members etcd's member list decides, and the entry follows.
@@ -72,6 +73,9 @@ A rescue without a backup keeps etcd's cluster ID. So etcd itself tells old memb
 they exit, with their data in place. If their side stays, *abandon* starts them again. To go on with the old members while the rescued
 one is off, first run *dhetcd remove* for it there.
 
+No history shows a restore by hand before the next job, or one whose entry was lost. Then nothing is stopped or logged, but the doctor
+of an old member finds both sides by etcd's cluster IDs, and *abandon* works on either.
+
 One case leaves no trace: a side that was only cut off during the rescue, served on without a boot or a job, and has lost its quorum or
 was restarted just before the sides meet. It is stopped, and its data is kept.
 
@@ -82,7 +86,7 @@ _/var/lib/dhetcd/history.jsonl_
 	parent's ID. A history that is damaged, has a later format or exceeds 24 MiB (over 20,000 entries with three members) is reported,
 	and never acted on. To fetch it again from the other hosts, rename it to _history.jsonl.damaged_ and run *dhetcd recover --all*.
 	If this host has no ssh key, run that command on one that has. If no other host has the history, hosts that were left out are
-	forgotten: keep them off, or disable their *dh-etcd.service*.
+	no longer stopped on their return; see *SPLITS*.
 
 _/var/lib/dhetcd/history.jsonl.ID_
 	An earlier history of this host whose last entries were replaced, as those of an abandoned side are.

@@ -142,7 +142,8 @@ during that time add their nodes to it, and return its ID. See *dhetcd-add@.serv
 *GetHistory*() → (_s_ json)
 	Returns an array of the cluster's changes, oldest first: *entry*, *job*, *kind* (a job's, "rollback" or "adoption"), *nodes*, *usec*,
 	*host*, *requested_by*, *outcome* ("succeeded", "failed", "rolled-back", or "decided" if the job never reached its end),
-	*taken_over*, *ended_job*, *etcd_cluster_id*, *unfinished*, and the addresses of the *members* afterwards, of those that *left*, and
+	*taken_over*, *taken_over_by* (only after a takeover, whose host is then *host*),
+	*ended_job*, *etcd_cluster_id*, *unfinished*, and the addresses of the *members* afterwards, of those that *left*, and
 	of those that had *missed* a job then. polkit: *org.dhetcd1.inspect*
 
 *ListJobs*() → (_s_ json)

@@ -3,6 +3,7 @@
 #include "history-import.h"
 
 #include <dirent.h>
+#include <sys/stat.h>
 
 #include "basic/fs.h"
 #include "basic/json-file.h"
@@ -11,6 +12,7 @@
 #include "disk/history/next-entry.h"
 #include "disk/lock-file.h"
 #include "kinds/kinds.h"
+#include "protocol/method-files.h"
 #include "txn/txn-log.h"
 
 /* origin.json, and renewal.json. */
@@ -98,6 +100,19 @@ static bool read_own_job(Import *im, const char *id, OldJob *ret) {
         return true;
 }
 
+/* A refused rollback has overwritten the time of the outcome, but not the job's last snapshot. */
+static uint64_t time_of_end(const Import *im, const char *id, const HostOutcome *end) {
+        _cleanup_free_ char *path = format("%s/host/%s/" SNAPSHOTS_FOLDER "/unlock", im->dir, id);
+        struct stat st;
+        uint64_t taken;
+
+        if (!path || lstat(path, &st) < 0 || !streq(end->outcome, "succeeded"))
+                return end->time_usec;
+
+        taken = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000;
+        return taken < end->time_usec ? taken : end->time_usec;
+}
+
 static bool read_other_job(Import *im, const char *id, OldJob *ret) {
         PortablePlan plan;
         HostOutcome end;
@@ -111,7 +126,7 @@ static bool read_other_job(Import *im, const char *id, OldJob *ret) {
                 .roster = plan.plan,
                 .host = end.by,
                 .outcome = end.outcome,
-                .ended_usec = end.time_usec,
+                .ended_usec = time_of_end(im, id, &end),
                 .back = !streq(end.outcome, "succeeded"),
         };
         return true;

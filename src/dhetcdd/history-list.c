@@ -29,6 +29,7 @@ static json_t *describe_change(const HistoryEntry *e) {
                 .requested_by = e->requested_by,
                 .outcome = e->outcome,
                 .taken_over = strv_contains(e->ends, e->job),
+                .taken_over_by = e->taken_over_by,
                 .ended_job = ended,
                 .members = members,
                 .left = left,

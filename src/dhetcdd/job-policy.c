@@ -63,22 +63,38 @@ int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, con
         return 0;
 }
 
+/* Neither of its two hosts has the log of all steps. */
+static int refuse_taken_over(const Job *j, char **reterr) {
+        _cleanup_free_ char *nodes = strv_join(j->nodes, " && dhetcd remove ");
+
+        if (!nodes)
+                return -ENOMEM;
+        return fail(reterr, -EINVAL,
+                    "Job %s was ended by a takeover, and cannot be rolled back. To take its nodes out of the "
+                    "cluster: dhetcd remove %s",
+                    j->id, nodes);
+}
+
 int job_check_rollback(const Job *j, char **reterr) {
         if (!job_adds_members(j->kind) || j->kind->removes)
                 return fail(reterr, -EINVAL, "Job %s is a %s, which cannot be rolled back", j->id, j->kind->name);
-        if (j->taken_over_from)
-                return fail(reterr, -EINVAL,
-                            "Job %s was taken over from %s, and cannot be rolled back without that host", j->id,
-                            j->taken_over_from);
         if (job_state_is_open(j->state))
                 return fail(reterr, -EINVAL, "Job %s is %s; run \"dhetcd cancel %s\", which rolls everything back",
                             j->id, job_state_to_string(j->state), j->id);
         if (j->state == JOB_STUCK)
                 return fail(reterr, -EINVAL, "Job %s is stuck; recover it first: dhetcd recover %s", j->id, j->id);
+        if (j->taken_over_from && j->state != JOB_ROLLED_BACK)
+                return refuse_taken_over(j, reterr);
         return 0;
 }
 
 int job_check_rollback_log(const Job *j, TxnState log, bool committed, char **reterr) {
+        if (j->state == JOB_SUCCEEDED && log == TXN_SUCCEEDED && !committed)
+                return fail(
+                        reterr, -EINVAL,
+                        "Job %s has no promotion in this host's log: there is nothing to roll back here. If another "
+                        "host has taken it over, remove its nodes instead; see: dhetcd history",
+                        j->id);
         if (j->state == JOB_RESCUED || log == TXN_EMPTY || log == TXN_ROLLED_BACK ||
             (txn_state_is_final(log) && !committed))
                 return fail(reterr, -EINVAL, "Job %s is %s: there is nothing to roll back", j->id,

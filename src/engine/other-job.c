@@ -49,7 +49,8 @@ int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts
         r = w->transaction ? other_job_can_end(host, job, coordinator, reterr) : 0; /* a job may run during a probe */
         if (r < 0)
                 return r;
-        *ret_by = format("%s is locked by job %s of %s; on that host, see: dhetcd show %s", host, job,
-                         coordinator ?: "?", job);
+        *ret_by = format("%s is locked by job %s of %s; on that host, see: dhetcd show %s. If that host is permanently "
+                         "lost: dhetcd recover --takeover %s",
+                         host, job, coordinator ?: "?", job, job);
         return *ret_by ? 1 : -ENOMEM;
 }

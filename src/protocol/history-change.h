@@ -14,6 +14,7 @@ typedef struct HistoryChange {
         Requester requested_by;
         const char *outcome;
         bool taken_over;
+        const Requester *taken_over_by;
         const char *ended_job;                              /* the stuck job that it has ended */
         char *const *members, *const *left, *const *missed; /* addresses */
         const char *etcd_cluster_id, *unfinished;

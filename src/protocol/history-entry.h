@@ -57,6 +57,7 @@ typedef struct HistoryEntry {
         char *const *nodes;
         const char *host; /* that ran the job */
         Requester requested_by;
+        const Requester *taken_over_by;
         uint64_t usec;       /* by that host's clock, and only for display */
         const char *outcome; /* "decided", "succeeded", "failed" or "rolled-back" */
         bool back;           /* the job's hosts get their old files back */
@@ -81,6 +82,11 @@ EntryHost *entry_find_host(const HistoryEntry *e, const char *address);
 bool entry_has_member(const HistoryEntry *e, const char *address);
 char **entry_members(const HistoryEntry *e); /* their addresses; NULL on OOM */
 bool entry_is_valid(const HistoryEntry *e);
+
+/* Returns whether a person has given up the host's side as it was at that entry of the side's own history. */
+static inline bool host_is_abandoned_at(const EntryHost *host, const char *entry) {
+        return host && host->abandoned && (!host->seen || entry_number(entry) <= entry_number(host->seen));
+}
 
 /* Describes the renewal of which this entry is the first phase. */
 Unfinished unfinished_renewal(const HistoryEntry *e, bool force);

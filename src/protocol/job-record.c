@@ -81,8 +81,6 @@ Requester job_record_requester(const JobRecord *record) {
 
         if (record->revert)
                 return rollback ? rollback->requested_by : (Requester){};
-        if (record->taken_over_by)
-                return *record->taken_over_by;
         return job_order_requester(&record->order);
 }
 

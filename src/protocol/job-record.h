@@ -89,7 +89,7 @@ DECLARE_RECORD(JobRecord, job_record);
 
 Requester job_order_requester(const JobOrder *order);
 
-/* Returns who asked for the present work: for the rollback that runs, else for the takeover, else for the job. */
+/* Returns who asked for the present work: for the rollback that runs, else for the job. */
 Requester job_record_requester(const JobRecord *record);
 
 /* Returns whether the present work was requested with --force. */

@@ -83,6 +83,7 @@ static void test_compare(void **state) {
                 { "1mLLf", "2Lmm", KIN_SPLIT },
                 { "1mmm 2mLLf", "1mmm 3LmLf", KIN_SPLIT },
                 { "2Lmm 3Lmm!", "1mLLf", KIN_AHEAD },
+                { "2Lmm!+", "1mmmi 3mLLfi", KIN_AHEAD },
                 { "2Lmm!+", "1mLLf", KIN_AHEAD },
                 { "2Lmm!+", "1mLLf 3m--", KIN_SPLIT }, /* the abandoned side has gone on */
                 { "2Lmm!+ 4Lmm!++", "1mLLf 3m--", KIN_AHEAD },
@@ -139,6 +140,13 @@ static void test_added_again_by_hand(void **state) {
         assert_string_equal(third->left_by, "00000003");
         assert_true(third->left_out);
         assert_int_equal(third->missed, 3);
+}
+
+static void test_missed_although_heard_of(void **state) {
+        _cleanup_(history_done) History h = make("1mmm 2mmlfo 2mmlf 3mm-");
+
+        assert_int_equal(history_missed_by(&h, entry_find_host(&h.last, addresses[2])), 2);
+        assert_int_equal(history_missed_by(&h, entry_find_host(&h.last, addresses[1])), 0);
 }
 
 static void test_fate(void **state) {
@@ -239,6 +247,7 @@ int main(void) {
                 cmocka_unit_test(test_any_damage),
                 cmocka_unit_test(test_format_2),
                 cmocka_unit_test(test_import_of_notes),
+                cmocka_unit_test(test_missed_although_heard_of),
                 cmocka_unit_test(test_added_again_by_hand),
         };
 

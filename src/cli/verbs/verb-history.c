@@ -35,8 +35,18 @@ static char *describe_change(const HistoryChange *c) {
         return format("%s%s%s", c->kind, *nodes ? " " : "", nodes);
 }
 
+static char *describe_requesters(const HistoryChange *c) {
+        _cleanup_free_ char *first = requester_to_string(&c->requested_by), *second = NULL;
+
+        if (c->taken_over_by)
+                second = requester_to_string(c->taken_over_by);
+        if (!second)
+                return TAKE_PTR(first);
+        return format("%s, taken over by %s", first ?: "-", second);
+}
+
 static json_t *change_to_row(const HistoryChange *c) {
-        _cleanup_free_ char *what = describe_change(c), *by = requester_to_string(&c->requested_by);
+        _cleanup_free_ char *what = describe_change(c), *by = describe_requesters(c);
 
         return json_pack("{sI ss ss ss sI ss? ss?}", "when", (json_int_t) c->usec, "job", c->job, "what", what,
                          "outcome", c->outcome, "members", (json_int_t) strv_length(c->members), "host", c->host, "by",

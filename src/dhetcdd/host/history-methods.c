@@ -128,6 +128,14 @@ static int make_next(HostOperation *op, const History *present, History *ret) {
         return history_splice(ret, q->keep, q->lines, &op->why);
 }
 
+/* A machine that was reverted to a snapshot can have the lock of a job that it had seen to its end. */
+static bool has_ended_long_ago(const History *next, unsigned common, const char *job) {
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+        return job && history_find_job(next, job, common, &entry) > 0 && !entry.imported && !entry.open &&
+               entry.number < next->n;
+}
+
 /* A host that a job has locked hears that job alone, until the cluster has gone on without the host. */
 static int accept_from_others(HostOperation *op, Own *own, const History *next, const HostLock *lock) {
         unsigned common = history_common(&own->history, next);
@@ -143,7 +151,7 @@ static int accept_from_others(HostOperation *op, Own *own, const History *next, 
         if (kinship != KIN_AHEAD)
                 return host_operation_refuse(op, "these entries do not continue this host's history");
 
-        if (self && self->missed > common) {
+        if ((self && self->missed > common) || has_ended_long_ago(next, common, lock->job)) {
                 if (state->behind == 0 || state->behind > common)
                         state->behind = common + 1;
                 state->stale_lock = lock->job;
@@ -259,7 +267,7 @@ static int take_rivals(HostOperation *op, HistoryState *state) {
         if ((strv_length(rivals) > 0) != (strv_length(state->rivals) > 0))
                 call_doctor(op);
         state->rivals = rivals;
-        state->rivals_last = *rivals ? op->request.note_history.rivals_last : NULL;
+        state->rivals_last = *rivals ? entry_later(op->request.note_history.rivals_last, state->rivals_last) : NULL;
         return 0;
 }
 

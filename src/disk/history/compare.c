@@ -12,24 +12,21 @@ typedef struct Branch {
         bool matters, founds;
 } Branch;
 
-/* Returns the member of the entry that a person has given up last in the other history, or NULL. */
-static const EntryHost *find_abandoned(const History *other, unsigned common, const HistoryEntry *e) {
-        const EntryHost *found = NULL;
-
+/* Giving up a side does not cover what that side has done since it was last seen. A side with an old release had no
+ * entries to show. */
+static bool is_given_up(const History *other, unsigned common, const HistoryEntry *e) {
         FOREACH_ITEM (host, &other->last, hosts)
-                if (host->abandoned && host->missed > (found ? found->missed : common) &&
-                    entry_has_member(e, host->address))
-                        found = host;
-        return found;
+                if (host_is_abandoned_at(host, e->imported ? ENTRY_NONE : e->id) &&
+                    entry_has_member(e, host->address) && history_missed_by(other, host) > common)
+                        return true;
+        return false;
 }
 
-/* Giving up a side does not cover what that side has done since it was last seen. */
 static int is_known_to(const History *other, unsigned common, const HistoryEntry *e) {
-        const EntryHost *abandoned = find_abandoned(other, common, e);
         _cleanup_(history_entry_done) HistoryEntry found = {};
         int r;
 
-        if (abandoned && (!abandoned->seen || e->number <= entry_number(abandoned->seen)))
+        if (is_given_up(other, common, e))
                 return true;
 
         r = history_find_job(other, e->job, common, &found);

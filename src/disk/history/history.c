@@ -196,10 +196,25 @@ int history_find_job(const History *h, const char *job, unsigned skip, HistoryEn
 
 unsigned history_missed_by(const History *h, const EntryHost *host) {
         _cleanup_(history_entry_done) HistoryEntry entry = {};
+        unsigned first;
 
         if (host->missed > 0 || !host->left_out || !host->left_by)
                 return host->missed;
-        return history_find_job(h, host->left_by, 0, &entry) > 0 ? entry.number : 0;
+        if (history_find_job(h, host->left_by, 0, &entry) <= 0)
+                return 0;
+
+        /* A job can have several entries. */
+        for (first = entry.number; first > 1; first--) {
+                _cleanup_(history_entry_done) HistoryEntry before = {};
+                const EntryHost *then;
+
+                if (history_get(h, first - 1, &before) < 0)
+                        break;
+                then = entry_find_host(&before, host->address);
+                if (!then || !streq(then->left_by, host->left_by))
+                        break;
+        }
+        return first;
 }
 
 /* ---- the files ---- */

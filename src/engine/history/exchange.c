@@ -40,7 +40,8 @@ static int list_rivals(Exchange *x, const Peer *p, char ***ret) {
                 const EntryHost *host = entry_find_host(&peer_goal(p)->last, *address);
                 const Peer *other = exchange_find(x, *address);
 
-                if ((other && peer_answers(other)) || (host && host->abandoned) || (p->expelled && !p->held))
+                if ((other && peer_answers(other)) || host_is_abandoned_at(host, p->status.state.rivals_last) ||
+                    (p->expelled && !p->held))
                         continue;
                 if (strv_append(ret, *address) < 0)
                         return -ENOMEM;

@@ -19,7 +19,8 @@ struct Peer {
         bool old; /* its release keeps no history */
         HistoryStatus status;
         History history;
-        HostFacts facts; /* only of this host, of old ones, and of those that have to stop */
+        HostFacts facts;          /* only of this host, of old ones, and of those that have to stop */
+        uint64_t etcd_cluster_id; /* only after exchange_ask_etcd(); 0: unknown */
 
         /* What follows from all answers. */
         const Peer *source; /* whose history continues its own; itself if none does */
@@ -66,6 +67,12 @@ static inline const History *peer_goal(const Peer *p) {
 
 /* Fills in what follows from the answers. */
 int exchange_judge(Exchange *x) _must_check_;
+
+/* Finds a split that no history shows, as after a restore by hand. It is only shown, and ended by a person. */
+void exchange_ask_etcd(Exchange *x);
+
+/* Returns the ID of the cluster for which the peer's member answers, or 0. */
+uint64_t peer_etcd_cluster(Exchange *x, const Peer *p);
 
 /* Returns whether both are members, each of another side of a split. */
 bool peers_are_rivals(const Peer *a, const Peer *b);

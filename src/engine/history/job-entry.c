@@ -169,6 +169,8 @@ static int adopt_changes(Work *w, Copies *copies, char **reterr) {
         };
         int r;
 
+        /* A restore by hand has made a new cluster, beside which the old members can still form theirs. */
+        e.founds = known_id && !streq(known_id, e.etcd_cluster_id);
         e.job = entry_short_digest(&e, w->job);
         if (!e.job)
                 return -ENOMEM;
@@ -180,11 +182,15 @@ static int adopt_changes(Work *w, Copies *copies, char **reterr) {
         if (r < 0)
                 return r;
 
+        FOREACH_HOST (h, w, HOSTS_NEW) /* the job has locked them */
+                if (e.founds && entry_find_host(&e, h->address))
+                        entry_find_host(&e, h->address)->missed = 0;
+
         r = entry_end(&e, &copies->next);
         if (r < 0)
                 return r;
 
-        if (!entry_changes_members(&e) && (!known_id || streq(known_id, e.etcd_cluster_id)))
+        if (!entry_changes_members(&e) && !e.founds)
                 return 0;
         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                    "The cluster was changed without dhetcd since job %s. Its history now has etcd's member list",
@@ -243,23 +249,33 @@ int history_join(Work *w, char **reterr) {
 
 /* ---- the job's own entries ---- */
 
+static Requester copy_requester(Pool **pool, Requester from) {
+        return (Requester){ pool_text(pool, from.user), pool_text(pool, from.unit) };
+}
+
 int entry_describe_job(const Work *w, const char *host, HistoryEntry *e, char **reterr) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir);
         _cleanup_(job_record_done) JobRecord record = {};
-        Requester requester;
         int r;
 
         r = job_record_load(path, &record, reterr);
         if (r < 0)
                 return r;
 
-        requester = job_record_requester(&record);
+        if (record.taken_over_by) {
+                Requester *by = pool_calloc(&e->pool, 1, sizeof(Requester));
+
+                if (!by)
+                        return -ENOMEM;
+                *by = copy_requester(&e->pool, *record.taken_over_by);
+                e->taken_over_by = by;
+        }
 
         e->job = w->job;
         e->kind = work_is_reverted(w) ? ENTRY_ROLLBACK : w->request->kind->name;
         e->nodes = w->request->kind->nodes_max > 0 ? w->request->nodes : NULL;
         e->host = host;
-        e->requested_by = (Requester){ pool_text(&e->pool, requester.user), pool_text(&e->pool, requester.unit) };
+        e->requested_by = copy_requester(&e->pool, job_record_requester(&record));
         e->usec = now_real();
         return 0;
 }

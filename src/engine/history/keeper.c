@@ -186,16 +186,6 @@ static bool is_absent_member(Exchange *x, const Peer *p) {
         return !url || !exchange_open_etcd(x) || !inspect_peer_answers(INSPECTOR(x->work), url);
 }
 
-/* Returns 0 if the member does not answer. */
-static uint64_t etcd_cluster_of(Exchange *x, const Peer *p) {
-        _cleanup_(etcd_status_done) EtcdStatus status = {};
-        _cleanup_free_ char *url = peer_client_url(p);
-
-        if (!url || !exchange_open_etcd(x) || etcd_status(x->work->etcd, url, LIVENESS_TIMEOUT, &status, NULL) < 0)
-                return 0;
-        return status.cluster_id;
-}
-
 /* A member whose history cannot be read from here may serve another cluster. Some host with an ssh key gets the time
  * to stop this side before it counts as in use. */
 static bool serves_apart(Exchange *x, const Peer *p, Round *round) {
@@ -209,8 +199,8 @@ static bool serves_apart(Exchange *x, const Peer *p, Round *round) {
                 return false;
         }
 
-        ours = etcd_cluster_of(x, own);
-        theirs = ours != 0 ? etcd_cluster_of(x, p) : 0;
+        ours = peer_etcd_cluster(x, own);
+        theirs = ours != 0 ? peer_etcd_cluster(x, p) : 0;
         return theirs != 0 && theirs != ours;
 }
 

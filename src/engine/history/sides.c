@@ -125,6 +125,28 @@ bool peer_is_listed_by_etcd(Exchange *x, const Peer *p) {
         return false;
 }
 
+uint64_t peer_etcd_cluster(Exchange *x, const Peer *p) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        _cleanup_free_ char *url = peer_client_url(p);
+
+        if (!url || !exchange_open_etcd(x) || etcd_status(x->work->etcd, url, LIVENESS_TIMEOUT, &status, NULL) < 0)
+                return 0;
+        return status.cluster_id;
+}
+
+/* A host that is locked, or has yet to catch up, may be in the middle of a restore. */
+void exchange_ask_etcd(Exchange *x) {
+        FOREACH_PEER (p, x) {
+                if (!peer_answers(p) || p->expelled || p->status.state.behind > 0)
+                        continue;
+                if (!host_facts_known(&p->facts) && host_describe(p->client, CALL_TIMEOUT, &p->facts, NULL) < 0)
+                        continue;
+                if (!p->facts.lock.job && streq(p->facts.unit.active_state, "active"))
+                        p->etcd_cluster_id = peer_etcd_cluster(x, p);
+        }
+        x->work->etcd = etcd_client_free(x->work->etcd);
+}
+
 /* ---- whether a side may be in use ---- */
 
 /* Both times are of the peer's own clock. An old release does not ask at its boot, so somebody must have watched. */
@@ -284,7 +306,14 @@ static bool is_held_against(const Peer *p, const Peer *other) {
         return p->held && !other->held && history_has(peer_goal(other), history_last_id(&p->source->history));
 }
 
+static bool serve_two_clusters(const Peer *a, const Peer *b) {
+        return a->etcd_cluster_id != 0 && b->etcd_cluster_id != 0 && a->etcd_cluster_id != b->etcd_cluster_id &&
+               streq(a->facts.cluster_id, b->facts.cluster_id);
+}
+
 bool peers_are_rivals(const Peer *a, const Peer *b) {
+        if (serve_two_clusters(a, b))
+                return true;
         if (a == b || !stands_for_a_side(a) || !stands_for_a_side(b))
                 return false;
         return is_held_against(a, b) || is_held_against(b, a) || kinship_of(peer_goal(a), peer_goal(b)) == KIN_SPLIT;

@@ -112,12 +112,12 @@ static int take_sides(Exchange *x, View *v) {
         return 0;
 }
 
-int view_gather_sides(Work *w, View *v, char **reterr) {
+static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
         _cleanup_(exchange_freep) Exchange *x = NULL;
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
-        if (hosts_agree(v))
+        if (!ask_etcd && hosts_agree(v))
                 return 0;
 
         r = list_answering(v, &addresses);
@@ -147,7 +147,18 @@ int view_gather_sides(Work *w, View *v, char **reterr) {
                 if (h && p->own && is_former_member(h, host) && !h->facts.lock.job && peer_goal(p) != &p->history)
                         h->misses_entries = true;
         }
+
+        if (ask_etcd)
+                exchange_ask_etcd(x);
         return take_sides(x, v);
+}
+
+int view_gather_sides(Work *w, View *v, char **reterr) {
+        bool other_cluster = false;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                other_cluster |= m->health == MEMBER_OTHER;
+        return gather_sides(w, v, other_cluster, reterr);
 }
 
 int view_align_hosts(Work *w, HostDetail detail, View *v, char **reterr) {
@@ -174,7 +185,7 @@ int view_align_hosts(Work *w, HostDetail detail, View *v, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return view_gather_sides(w, v, reterr);
+        return gather_sides(w, v, /* ask_etcd= */ false, reterr);
 }
 
 /* A dead member has to go before a renewal can be finished, so only a plain addition is refused. */

@@ -4,7 +4,8 @@
 #include "engine/work.h"
 #include "inspect/gather.h"
 
-/* Where the hosts of the view disagree about the history: finds the sides of a split, and asks each for its data. */
+/* Where the hosts of the view disagree about the history, or about etcd's cluster: finds the sides of a split, and asks
+ * each for its data. */
 int view_gather_sides(Work *w, View *v, char **reterr) _must_check_;
 
 /* Before a job judges its hosts: brings those in line that have missed something, and asks them again. A probe only

@@ -9,9 +9,9 @@
 
 typedef struct Later {
         History history;
-        HistoryEntry own; /* the job's; empty if the history lacks it */
-        HistoryEntry any,
-                changing; /* the last entries after it that were not rolled back; the second changed members */
+        HistoryEntry own;      /* the job's; empty if the history lacks it */
+        HistoryEntry any;      /* the last entry after it that was not rolled back */
+        HistoryEntry changing; /* the last such change of members that cannot be rolled back, else the last of all */
 } Later;
 
 static void later_done(Later *l) {
@@ -21,7 +21,14 @@ static void later_done(Later *l) {
         history_entry_done(&l->changing);
 }
 
-static int find_later(const char *job, Later *l) {
+static bool can_be_rolled_back(const Work *w, const HistoryEntry *e, const HistoryEntry *last) {
+        const JobKind *kind;
+
+        return w->lookup(e->kind, &kind) && job_adds_members(kind) && !kind->removes && !e->ends &&
+               entry_has_member(last, e->host);
+}
+
+static int find_later(const Work *w, Later *l) {
         _cleanup_strv_ char **reverted = NULL;
         int r;
 
@@ -29,11 +36,11 @@ static int find_later(const char *job, Later *l) {
         if (r < 0)
                 return r;
 
-        r = history_find_job(&l->history, job, 0, &l->own);
+        r = history_find_job(&l->history, w->job, 0, &l->own);
         if (r <= 0)
                 return r;
 
-        for (unsigned n = l->history.n; n > l->own.number && !l->changing.id; n--) {
+        for (unsigned n = l->history.n; n > l->own.number; n--) {
                 _cleanup_(history_entry_done) HistoryEntry e = {};
 
                 r = history_get(&l->history, n, &e);
@@ -50,10 +57,18 @@ static int find_later(const char *job, Later *l) {
                         if (r < 0)
                                 return r;
                 }
-                if (entry_changes_members(&e)) {
+                if (!entry_changes_members(&e))
+                        continue;
+
+                const bool stays = !can_be_rolled_back(w, &e, &l->history.last);
+
+                if (stays || !l->changing.id) {
+                        history_entry_done(&l->changing);
                         l->changing = e;
                         e.pool = NULL;
                 }
+                if (stays)
+                        break;
         }
         return 0;
 }
@@ -96,19 +111,12 @@ static bool has_same_members(const HistoryEntry *a, const HistoryEntry *b) {
         return strv_length(of_a) == strv_length(of_b);
 }
 
-static bool can_be_rolled_back(const Work *w, const HistoryEntry *e, const HistoryEntry *last) {
-        const JobKind *kind;
-
-        return w->lookup(e->kind, &kind) && job_adds_members(kind) && !kind->removes && !e->ends &&
-               entry_has_member(last, e->host);
-}
-
 int later_job_refuse(const Work *w, char **reterr) {
         _cleanup_(later_done) Later l = {};
         const HistoryEntry *last = &l.history.last;
         _cleanup_free_ char *why = NULL;
 
-        if (find_later(w->job, &l) < 0 || !l.own.id) /* the hosts are checked in any case */
+        if (find_later(w, &l) < 0 || !l.own.id) /* the hosts are checked in any case */
                 return 0;
 
         if (last->origin && last->origin->number > l.own.number) {
@@ -137,7 +145,7 @@ int later_job_refuse(const Work *w, char **reterr) {
 const char *later_job_remark(const Work *w, char ret[static LATER_JOB_SIZE]) {
         _cleanup_(later_done) Later l = {};
 
-        if (find_later(w->job, &l) < 0 || !l.any.id)
+        if (find_later(w, &l) < 0 || !l.any.id)
                 return "";
 
         (void) snprintf(ret, LATER_JOB_SIZE, " (job %s, %s, ran since)", l.any.job, SHORT(l.any.kind));

@@ -80,8 +80,8 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
             streq(h->facts.unit.active_state, "active"))
                 return;
 
-        /* Without a member list nothing shows whose data is wrong. */
-        if (!e->view->cluster.list)
+        /* Without a member list, or in a split, nothing shows whose data is wrong. */
+        if (!e->view->cluster.list || e->view->n_sides > 0)
                 return;
 
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,

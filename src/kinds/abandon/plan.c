@@ -29,6 +29,7 @@ DEFINE_RECORD(AbandonNotes, abandon_notes,
 /* clang-format on */
 
 static int ask_all(Work *w, const char *address, Exchange **ret, char **reterr) {
+        size_t asked;
         int r;
 
         r = exchange_new(w->lookup, w->cancel_fd, ret, reterr);
@@ -39,7 +40,20 @@ static int ask_all(Work *w, const char *address, Exchange **ret, char **reterr) 
         if (r < 0)
                 return r;
 
-        return exchange_judge(*ret);
+        r = exchange_judge(*ret);
+        if (r < 0)
+                return r;
+
+        /* Without a history, only a host's facts name the other members of its side. */
+        exchange_ask_etcd(*ret);
+        asked = (*ret)->n_peers;
+        r = exchange_ask(*ret, NULL, /* all= */ true);
+        if (r < 0)
+                return r;
+
+        if ((*ret)->n_peers > asked)
+                exchange_ask_etcd(*ret);
+        return 0;
 }
 
 /* ---- the sides ---- */
@@ -81,6 +95,19 @@ static bool is_going(const Peer *p, const Peer *named, const Peer *keeper) {
                 return false;
         return !peer_knows_member(keeper, p->address) ||
                (origin && origin->number > history_common(&named->history, &keeper->history));
+}
+
+/* The history lacks what was changed by hand, so etcd is asked too. */
+static bool is_listed(Exchange *x, const Peer *keeper, const char *address) {
+        _cleanup_free_ char *url = peer_client_url(keeper), *peer_url = address_url(address, DH_ETCD_PEER_PORT);
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+
+        if (!peer_knows_member(keeper, address))
+                return false;
+        if (!url || !peer_url || keeper->etcd_cluster_id == 0 || !exchange_open_etcd(x) ||
+            etcd_member_list(x->work->etcd, url, /* linearizable= */ false, LIVENESS_TIMEOUT, &members, NULL) < 0)
+                return true;
+        return etcd_members_find_peer(members, peer_url);
 }
 
 static int check_keeper(Peer *keeper, char **reterr) {
@@ -128,7 +155,7 @@ static int find_sides_apply(void *world, char **reterr) {
                 if (!is_going(p, named, keeper))
                         continue;
                 if (strv_append(&going, p->address) < 0 ||
-                    (peer_knows_member(keeper, p->address) && strv_append(&listed, p->address) < 0))
+                    (is_listed(x, keeper, p->address) && strv_append(&listed, p->address) < 0))
                         return -ENOMEM;
         }
         names = strv_join(going, ", ");

@@ -7,8 +7,8 @@ import time
 import unittest
 
 from history_case import BUILD, HISTORY, KEY, LOCK, QUICK, HistoryCase, SequenceCase
-from support import CONF, FOUND, REFUSED, STUCK, SUCCEEDED, address
-from upgrade import UpgradeCase
+from support import CONF, FOUND, REFUSED, STUCK, SUCCEEDED, At, address
+from upgrade import SHAPE, UpgradeCase
 
 
 class Sequences(SequenceCase):
@@ -111,6 +111,21 @@ class Sequences(SequenceCase):
         self.wait("the job has ended", lambda: self.job(job)["state"] == "rescued")
         self.assertEqual(self.get("dh1"), "precious")
 
+    def test_the_records_are_put_back_to_the_middle_of_a_job(self):
+        copy = At(self, "run.restore-decide.after-commit",
+                  lambda: self.lab.exec("dh1", ["sh", "-c", "cp -a /var/lib/dhetcd /root; rm /root/dhetcd/failp*"]))
+        job = self.do("restore", "--yes", self.do("backup"))
+        copy.done()
+        self.do("remove", "--yes", address(3), host="dh2")
+        self.put("dh2", "later")
+        self.lab.exec("dh1", ["sh", "-ec", "mv /var/lib/dhetcd /root/later; mv /root/dhetcd /var/lib; sync"])
+        self.off("dh1")
+        self.on("dh1")
+        self.said("watch", job)
+        self.assertFalse(self.lab.host("dh1").path(LOCK).exists())
+        self.assertEqual(self.history(), self.history("dh2"))
+        self.assertEqual(self.get("dh1"), "later")
+
     def test_a_host_misses_three_jobs(self):
         """It has no ssh key, the jobs' host has gone, their records are pruned, and the CA is another one."""
         backup = self.do("backup")
@@ -142,6 +157,7 @@ class Sequences(SequenceCase):
         self.on("dh1")
         self.said("watch", job)
         self.assertEqual([(c["job"], c["host"], c["taken_over"]) for c in self.history()], [(job, address(2), True)])
+        self.assertIn("root, taken over by root", self.said("history"))
         self.assert_voters(3)
         self.lab.check_clients(complete=True)
 
@@ -232,6 +248,31 @@ class Audit(HistoryCase):
         self.do("add", "--move-data-aside", address(3))
         self.assertEqual([(c["kind"], c["left"]) for c in self.history("dh3")[-2:]],
                          [("adoption", [address(2)]), ("add", [])])
+
+
+class RollbackChain(HistoryCase):
+    lab_options = Audit.lab_options
+
+    def test_no_advice_that_leads_to_another_refusal(self):
+        first = self.do("add", address(2))
+        self.do("add", address(3))
+        removal = self.do("remove", "--yes", address(3))
+        self.do("add", address(3))
+        self.assertRegex(self.said("rollback", "--yes", first, expect=REFUSED),
+                         rf"job {removal} \(remove\).*dhetcd remove {address(2)}")
+
+
+class UpgradeAfterRefusedRollback(HistoryCase, UpgradeCase):
+    seconds, release = 60, "1.1.0"
+    packages = (release, "present")
+    lab_options = {"hosts": 3, "members": 1, "keys": 100, **SHAPE}
+
+    def test_the_jobs_keep_their_order(self):
+        jobs = [self.do("add", address(2)), self.do("add", address(3))]
+        self.said("rollback", "--yes", jobs[0], expect=REFUSED)
+        self.upgrade("dh2")
+        self.assertEqual([(change["job"], change["left"]) for change in self.history("dh2")],
+                         [(job, []) for job in jobs])
 
 
 class UpgradeWhileWatching(HistoryCase, UpgradeCase):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """No split is forgotten, and no side in use is stopped on an old decision."""
 
-from history_case import KEY, SequenceCase
+from history_case import HISTORY, KEY, SequenceCase
 from support import REFUSED, STOP_DAEMON, address
 
 OLD = ("dh2", "dh3")
@@ -32,7 +32,11 @@ class Splits(SequenceCase):
         self.on("dh1")
         self.wait_split("dh1", "dh2")
         self.assertEqual([self.unit(host) for host in OLD], [["active", "enabled"]] * 2)
+        self.off("dh1")
+        self.said("recover", "--all", host="dh2")
+        self.assertTrue(self.findings("cluster-split", "dh2"))
         self.do("abandon", "--yes", address(1), host="dh2")
+        self.on("dh1")
         self.wait_retired("dh1")
         self.assertEqual(self.get("dh1"), "in use")
 
@@ -85,3 +89,32 @@ class Splits(SequenceCase):
         self.on(*OLD)
         self.wait_retired(*OLD)
         self.assertEqual(self.get("dh2"), "current")
+
+
+class RestoreWithoutEntry(SequenceCase):
+    """As after a restore by hand."""
+
+    def restore_and_forget(self, entries):
+        self.restore_alone()
+        self.put("dh1", "restored")
+        self.lab.exec("dh1", ["sh", "-ec", f"systemctl stop dhetcd-history; sed -i {entries + 1}q {HISTORY}"])
+
+    def test_the_doctor_shows_the_sides(self):
+        self.restore_and_forget(0)
+        self.on(*OLD)
+        self.put("dh2", "old")
+        sides = [f["host"] for f in self.findings("cluster-split", "dh2") if "dhetcd abandon" in f["command"]]
+        self.assertCountEqual(sides, [address(1), address(2)])
+        self.assertEqual(self.findings("cluster-id-mismatch", "dh2"), [])
+        self.assertNotIn("still lists", self.said("abandon", "--yes", address(2)))
+        self.wait_retired(*OLD)
+        self.assertEqual(self.get("dh3"), "restored")
+
+    def test_the_next_job_adopts_it(self):
+        self.do("defrag", "--yes", "--force")
+        self.restore_and_forget(1)
+        self.do("renew", "--yes", "--first-phase")
+        self.assertEqual([change["kind"] for change in self.history()], ["defrag", "adoption", "renew"])
+        self.on(*OLD)
+        self.wait_retired(*OLD)
+        self.assertEqual(self.get("dh3"), "restored")
