@@ -36,7 +36,8 @@ A former member keeps asking at boot and by the timer, as long as the members ac
 members and certificates, up to five minutes late.
 
 A host that was left out, and whose machine is later reverted to an earlier snapshot, is treated as on its first return. No other host
-waits for it by then, so this needs its own ssh key.
+waits for it by then, so this needs its own ssh key. A machine that is reverted to the middle of a job only drops that job's lock, once
+a later job has run. If the job had blocked the start of its etcd, the block stays.
 
 A host that belongs to another installation by then is left alone, and so is one that was added again by hand. A host with dhetcd 1.0 or
 1.1 keeps no history, so another host does all this for it. With 1.0 its client folders stay as they are until it is upgraded.

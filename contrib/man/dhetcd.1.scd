@@ -181,7 +181,8 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 	certificates is never shown. The list of files needs *org.dhetcd1.inspect*; other users see the rest.
 
 *remove* _NODE_
-	Remove a member from the cluster: a voter or a learner, alive or dead. A leader first transfers its leadership. The member
+	Remove a member from the cluster: a voter or a learner, alive or dead. A leader first transfers its leadership. A job
+	that its dead host has left open must be taken over first. The member
 	is removed from the member list, and from _initial-cluster_ and the clients' endpoints on the other hosts. If its own host
 	answers, its etcd is stopped and disabled, and its data is moved aside. The job is refused if the remaining members would
 	not be a healthy quorum. A removal cannot be rolled back, but the host can be added again as a new member. Run the command

@@ -96,22 +96,15 @@ static int list_members(Work *w, EtcdMembers **ret) {
 
 bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        const EtcdMember *old;
 
         if (cnf->unresolved || cnf->removed || strv_length(cnf->missing) != 1 || strv_length(cnf->others) != 1)
                 return false;
         if (list_members(w, &members) < 0)
                 return false;
 
-        for (const EtcdMember *m = members->items; m < members->items + members->n; m++) {
-                char address[ADDRESS_MAX];
-                uint16_t port;
-
-                if (!m->peer_urls || address_from_url(m->peer_urls[0], address, &port) < 0)
-                        continue;
-                if (streq(address, cnf->missing[0]))
-                        return !quorum_peer_answers(w, m->peer_urls[0]);
-        }
-        return false;
+        old = etcd_members_find_address(members, cnf->missing[0]);
+        return old && !quorum_peer_answers(w, old->peer_urls[0]);
 }
 
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node) {

@@ -40,6 +40,19 @@ int other_job_can_end(const char *host, const char *job, const char *coordinator
                     job, job);
 }
 
+static bool is_unreachable(const Work *w, const char *address) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        if (host_client_new(address, /* local= */ false, &ssh, w->cancel_fd, &client) < 0)
+                return false;
+
+        r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
+        return r == -EHOSTUNREACH || r == -ETIMEDOUT;
+}
+
 int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
         const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
@@ -49,6 +62,14 @@ int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts
         r = w->transaction ? other_job_can_end(host, job, coordinator, reterr) : 0; /* a job may run during a probe */
         if (r < 0)
                 return r;
+
+        /* Whoever removes a dead host does not expect it to finish its job. */
+        if (coordinator && streq(coordinator, w->request->old) && is_unreachable(w, coordinator))
+                return fail(reterr, -EBUSY,
+                            "%s is locked by job %s of %s, which does not answer. Take it over first: dhetcd recover "
+                            "--takeover %s",
+                            host, job, coordinator, job);
+
         *ret_by = format("%s is locked by job %s of %s; on that host, see: dhetcd show %s. If that host is permanently "
                          "lost: dhetcd recover --takeover %s",
                          host, job, coordinator ?: "?", job, job);

@@ -200,3 +200,14 @@ int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_
         request.id = id;
         return etcd_unary(c, q, &pb__member_remove_response__descriptor, &answer, reterr);
 }
+
+const EtcdMember *etcd_members_find_address(const EtcdMembers *members, const char *address) {
+        for (const EtcdMember *m = members->items; m < members->items + members->n; m++) {
+                char found[ADDRESS_MAX];
+                uint16_t port;
+
+                if (m->peer_urls && address_from_url(m->peer_urls[0], found, &port) >= 0 && streq(found, address))
+                        return m;
+        }
+        return NULL;
+}

@@ -143,7 +143,10 @@ static int end_locking_job(CatchUp *c, char **reterr) {
                 return 0;
         if (plan.plan.hosts && !records.outcome && (missed || entry.open))
                 return finish_job(c, w, h, reterr);
-        return host_unlock(h->client, job, "succeeded", CALL_TIMEOUT, reterr);
+
+        /* A machine that was reverted to the middle of a restore may have the old data, so its start stays blocked. */
+        return host_unlock(h->client, job, records.outcome || !c->facts.unit.blocked ? "succeeded" : NULL, CALL_TIMEOUT,
+                           reterr);
 }
 
 /* ---- the last state ---- */

@@ -125,6 +125,16 @@ static int write_copies(Work *w, Copies *copies, char **reterr) {
 
 /* ---- the beginning ---- */
 
+/* The roster may lack the ID of a member that has not started yet. */
+static const Host *host_of_member(const Work *w, const EtcdMember *m) {
+        const Host *found = work_find_member(w, m->id);
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (!found && etcd_members_find_address(w->roster.examined, h->address) == m)
+                        found = h;
+        return found;
+}
+
 static int take_member_list(HistoryEntry *e, Work *w) {
         const EtcdMembers *list = w->roster.examined;
         RosterHost *hosts = pool_calloc(&e->pool, list->n, sizeof(RosterHost));
@@ -134,7 +144,7 @@ static int take_member_list(HistoryEntry *e, Work *w) {
                 return -ENOMEM;
 
         for (const EtcdMember *m = list->items; m < list->items + list->n; m++) {
-                const Host *h = work_find_member(w, m->id);
+                const Host *h = host_of_member(w, m);
                 const EntryHost *known = h ? entry_find_host(e, h->address) : NULL;
 
                 /* A member that has missed the end of a restore has no name in etcd yet. */

@@ -128,7 +128,7 @@ static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = exchange_ask(x, addresses, /* all= */ false);
+        r = exchange_ask(x, addresses, /* all= */ strv_length(x->peers->status.state.rivals) > 0);
         if (r < 0)
                 return r;
 

@@ -51,7 +51,9 @@ static bool examine_config(Examiner *e, const ViewHost *h) {
         }
         if (address_from_url(facts->config.initial_advertise_peer_urls, address, &port) >= 0 &&
             !strv_contains(facts->addresses, address)) {
-                refuse(finding_add(e, h->address, NULL, "%s belongs to another host: %s is not an address of this one",
+                refuse(finding_add(e, h->address, NULL,
+                                   "%s belongs to another host, or a link is down: %s is not an address of this one; "
+                                   "see: ip address",
                                    DH_ETCD_CONFIG, address),
                        h, -EUCLEAN);
                 return false;

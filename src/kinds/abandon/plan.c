@@ -99,15 +99,15 @@ static bool is_going(const Peer *p, const Peer *named, const Peer *keeper) {
 
 /* The history lacks what was changed by hand, so etcd is asked too. */
 static bool is_listed(Exchange *x, const Peer *keeper, const char *address) {
-        _cleanup_free_ char *url = peer_client_url(keeper), *peer_url = address_url(address, DH_ETCD_PEER_PORT);
+        _cleanup_free_ char *url = peer_client_url(keeper);
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
 
         if (!peer_knows_member(keeper, address))
                 return false;
-        if (!url || !peer_url || keeper->etcd_cluster_id == 0 || !exchange_open_etcd(x) ||
+        if (!url || keeper->etcd_cluster_id == 0 || !exchange_open_etcd(x) ||
             etcd_member_list(x->work->etcd, url, /* linearizable= */ false, LIVENESS_TIMEOUT, &members, NULL) < 0)
                 return true;
-        return etcd_members_find_peer(members, peer_url);
+        return etcd_members_find_address(members, address);
 }
 
 static int check_keeper(Peer *keeper, char **reterr) {

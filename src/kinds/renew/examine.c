@@ -208,7 +208,7 @@ static int check_first_phase(Work *w, bool expired, char **reterr) {
                         return r;
         }
 
-        return NOTE(w, renew_notes, resumed, path_exists(UNFINISHED_PACKAGE) > 0, reterr);
+        return NOTE(w, renew_notes, resumed, first_phase_is_kept_here(&history.last), reterr);
 }
 
 static int announce(Work *w, const Host *expired) {

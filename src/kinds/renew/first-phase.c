@@ -8,6 +8,16 @@
 #include "deephaven/package.h"
 #include "renew.h"
 
+/* A former member may still have the package of an earlier first phase. */
+bool first_phase_is_kept_here(const HistoryEntry *last) {
+        const EntryHost *self = entry_own_host(last);
+        const char *host = last->unfinished->host;
+
+        if (host && address_is_local(host) <= 0 && !(self && self->member))
+                return false;
+        return path_exists(UNFINISHED_PACKAGE) > 0;
+}
+
 int first_phase_find(const Work *w, History *ret, char **reterr) {
         _cleanup_strv_ char **members = NULL;
         int r;
@@ -27,7 +37,7 @@ int first_phase_find(const Work *w, History *ret, char **reterr) {
         if (strv_length(members) != work_members(w))
                 return 0;
 
-        if (OPTIONS(w, renew_options).resumes && path_exists(UNFINISHED_PACKAGE) == 0)
+        if (OPTIONS(w, renew_options).resumes && !first_phase_is_kept_here(&ret->last))
                 return fail(reterr, -ENOENT,
                             "this host lacks the package of the first phase. Run on %s: dhetcd renew --continue. If "
                             "that host is permanently lost: dhetcd renew --start-over",

@@ -67,6 +67,7 @@ int outside_clients_advise(Work *w, char **reterr) _must_check_;
 
 /* Reads the history. Returns 1 if it has a first phase for exactly these members, else 0. */
 int first_phase_find(const Work *w, History *ret, char **reterr) _must_check_;
+bool first_phase_is_kept_here(const HistoryEntry *last);
 int first_phase_take(const Work *w, char **reterr) _must_check_;     /* as the job's package */
 int first_phase_describe(Work *w, HistoryEntry *entry) _must_check_; /* Plan.describe_entry */
 

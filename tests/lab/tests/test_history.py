@@ -126,6 +126,17 @@ class Sequences(SequenceCase):
         self.assertEqual(self.history(), self.history("dh2"))
         self.assertEqual(self.get("dh1"), "later")
 
+    def test_a_former_member_has_an_earlier_first_phase(self):
+        self.do("renew", "--yes", "--first-phase")
+        self.off("dh1")
+        self.do("remove", "--yes", address(1), host="dh2")
+        self.do("renew", "--yes", "--first-phase", host="dh3")
+        self.on("dh1")
+        self.wait_retired("dh1")
+        self.assertIn(f"Run on {address(3)}: dhetcd renew --continue",
+                      self.said("renew", "--yes", "--continue", expect=REFUSED))
+        self.do("renew", "--yes", "--continue", host="dh3")
+
     def test_a_host_misses_three_jobs(self):
         """It has no ssh key, the jobs' host has gone, their records are pruned, and the CA is another one."""
         backup = self.do("backup")
@@ -150,6 +161,8 @@ class Sequences(SequenceCase):
         job = self.interrupt("forward.renew-retire.applied", ["renew"], "dh1", "dh3")
         self.on("dh3")
         self.put("dh2", "before")
+        self.assertIn(f"first: dhetcd recover --takeover {job}",
+                      self.said("remove", "--yes", address(1), expect=REFUSED, host="dh2"))
         self.assertIn(f"member {address(1)} is not healthy",
                       self.said("recover", "--takeover", job, expect=1, host="dh2"))
         self.lab.exec("dh2", ["systemctl", "restart", "--no-block", "dh-etcd"])
