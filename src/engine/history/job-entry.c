@@ -216,20 +216,6 @@ static bool has_nodes(const Work *w) {
         return false;
 }
 
-/* A side without entries of its own would take the other side's history, and the split would be forgotten. */
-static int check_one_side(const Work *w, const Copies *copies, char **reterr) {
-        FOREACH_ITEM (copy, copies, items)
-                STRV_FOREACH (address, copy->status.state.rivals) {
-                        const Host *rival = work_find_host(w, *address);
-
-                        if (rival && !host_is_lost(rival))
-                                return fail(reterr, -EUCLEAN,
-                                            "the cluster is split, and the job would change hosts of both sides; see: "
-                                            "dhetcd doctor");
-                }
-        return 0;
-}
-
 int history_join(Work *w, char **reterr) {
         _cleanup_(copies_done) Copies copies = {};
         int r;
@@ -238,10 +224,6 @@ int history_join(Work *w, char **reterr) {
                 return 0;
 
         r = read_copies(w, &copies, reterr);
-        if (r < 0)
-                return r;
-
-        r = check_one_side(w, &copies, reterr);
         if (r < 0)
                 return r;
 

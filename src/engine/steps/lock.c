@@ -57,12 +57,30 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, ch
         }
 }
 
+/* A side without entries of its own would take the other side's history, and the split would be forgotten. */
+static int check_one_side(const Work *w, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                STRV_FOREACH (address, h->facts.history.state.rivals) {
+                        const Host *rival = work_find_host(w, *address);
+
+                        if (rival && !host_is_lost(rival))
+                                return fail(reterr, -EUCLEAN,
+                                            "the cluster is split, and the job would change hosts of both sides; see: "
+                                            "dhetcd doctor");
+                }
+        return 0;
+}
+
 int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
         uint64_t deadline = now_boot() + timeout;
         _cleanup_json_ json_t *plan = NULL;
         int r;
 
         r = work_set_coordinator(w, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_one_side(w, reterr);
         if (r < 0)
                 return r;
 
