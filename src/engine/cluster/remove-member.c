@@ -94,12 +94,10 @@ int cluster_remove_member(Work *w, Host *h, bool insist, char **reterr) {
                         return r;
                 work_progress(w, "removing the %s %s from the cluster", m.learner ? "learner" : "voter", h->address);
                 r = remove_once(w, h, &m, &why);
-                if (r >= 0)
-                        continue;
-                if (now_boot() < deadline && work_sleep(w, POLL_INTERVAL) != -ESHUTDOWN)
-                        continue;
-                if (r == -EINPROGRESS)
-                        return fail_as_leader(w, h, reterr);
-                return fail(reterr, r, "%s", error_text(why, r));
+                if (r < 0 && (now_boot() >= deadline || work_sleep(w, POLL_INTERVAL) == -ESHUTDOWN)) {
+                        if (r == -EINPROGRESS)
+                                return fail_as_leader(w, h, reterr);
+                        return fail(reterr, r, "%s", error_text(why, r));
+                }
         }
 }
