@@ -68,12 +68,36 @@ static void test_steps_of_1_0_0(void **state) {
         "preflight lock backup generate add-early trust-new-ca unpack add-learner start sync !promote "                \
         "finish restart verify unlock"
 
-/* The steps of 1.1.0 keep their order. "!" marks the point of no return. */
+#define REPLACEMENT                                                                                                    \
+        "preflight lock backup generate unpack remove-dead-early trust-new-ca remove-dead add-learner start sync "     \
+        "!promote remove-member remove-stop finish restart verify unlock"
+
+typedef struct Released {
+        const JobKind *kind;
+        const char *steps; /* "!" marks the point of no return */
+} Released;
+
+static void assert_order_is_kept(const Released *released) {
+        _cleanup_free_ char *names = strdup(released->steps);
+        _cleanup_(step_list_done) StepList l = {};
+        size_t next = 0, commit;
+        char *rest = names, *name;
+
+        assert_int_equal(plan_expand(plan_of(released->kind), 1, &l), 0);
+        commit = l.n;
+        while ((name = strsep(&rest, " "))) {
+                size_t place = place_of(&l, name + (*name == '!'));
+
+                assert_true(place >= next);
+                next = place + 1;
+                if (*name == '!')
+                        commit = place;
+        }
+        assert_int_equal(commit_of(&l), commit);
+}
+
 static void test_steps_of_1_1_0(void **state) {
-        static const struct {
-                const JobKind *kind;
-                const char *steps;
-        } released[] = {
+        static const Released released[] = {
                 { &kind_add, ADDITION },
                 { &kind_backup, "save" },
                 { &kind_defrag, "defrag-probe lock defrag-check backup compact !defrag disarm verify unlock" },
@@ -86,9 +110,7 @@ static void test_steps_of_1_1_0(void **state) {
                                "renew-clients !renew-gate renew-restart renew-finish renew-retire verify unlock" },
                 { &kind_repair,
                   "repair-probe repair-lock repair-config repair-owner repair-verify !repair-learner unlock" },
-                { &kind_replace,
-                  "preflight lock backup generate unpack remove-dead-early trust-new-ca remove-dead "
-                  "add-learner start sync !promote remove-member remove-stop finish restart verify unlock" },
+                { &kind_replace, REPLACEMENT },
                 { &kind_rescue, "rescue-probe rescue-lock rescue-stop rescue-data rescue-config !rescue-start "
                                 "rescue-release rescue-verify unlock" },
                 { &kind_restore, "restore-probe restore-lock restore-unpack restore-stage restore-save restore-block "
@@ -96,24 +118,37 @@ static void test_steps_of_1_1_0(void **state) {
                 { &kind_verify_backup, "prove" },
         };
 
-        for (size_t i = 0; i < ELEMENTSOF(released); i++) {
-                _cleanup_free_ char *names = strdup(released[i].steps);
-                _cleanup_(step_list_done) StepList l = {};
-                size_t next = 0, commit;
-                char *rest = names, *name;
+        for (size_t i = 0; i < ELEMENTSOF(released); i++)
+                assert_order_is_kept(released + i);
+}
 
-                assert_int_equal(plan_expand(plan_of(released[i].kind), 1, &l), 0);
-                commit = l.n;
-                while ((name = strsep(&rest, " "))) {
-                        size_t place = place_of(&l, name + (*name == '!'));
+static void test_steps_of_1_2_0(void **state) {
+        static const Released released[] = {
+                { &kind_abandon, "abandon-probe !abandon-decide abandon-stop" },
+                { &kind_add, ADDITION },
+                { &kind_backup, "save prove copy prune" },
+                { &kind_defrag, "defrag-probe lock defrag-check backup compact !defrag disarm verify unlock" },
+                { &kind_grow, "install " ADDITION " install-again" },
+                { &kind_install, "install" },
+                { &kind_prune_data, "prune-probe lock !prune-decide prune unlock" },
+                { &kind_rehearse, "preflight lock generate unpack scratch start gate roll-back" },
+                { &kind_remove,
+                  "remove-probe remove-lock backup !remove-member remove-stop finish remove-verify unlock" },
+                { &kind_renew, "renew-probe lock generate renew-prepare backup renew-trust renew-members renew-clients "
+                               "renew-try !renew-gate renew-restart renew-finish renew-retire verify unlock" },
+                { &kind_repair,
+                  "repair-probe repair-lock repair-config repair-owner repair-verify !repair-learner unlock" },
+                { &kind_replace, REPLACEMENT },
+                { &kind_rescue, "rescue-probe rescue-lock rescue-try rescue-stop rescue-data rescue-config "
+                                "!rescue-start rescue-release rescue-verify unlock" },
+                { &kind_restore,
+                  "restore-probe restore-lock restore-unpack restore-stage restore-try restore-save restore-block "
+                  "restore-config restore-swap !restore-decide restore-start restore-verify unlock" },
+                { &kind_verify_backup, "prove" },
+        };
 
-                        assert_true(place >= next);
-                        next = place + 1;
-                        if (*name == '!')
-                                commit = place;
-                }
-                assert_int_equal(commit_of(&l), commit);
-        }
+        for (size_t i = 0; i < ELEMENTSOF(released); i++)
+                assert_order_is_kept(released + i);
 }
 
 /* A step that is taken for another one would report that one's progress. */
@@ -134,6 +169,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_steps_of_1_0_0),
                 cmocka_unit_test(test_steps_of_1_1_0),
+                cmocka_unit_test(test_steps_of_1_2_0),
                 cmocka_unit_test(test_steps_are_told_apart),
         };
 

@@ -12,7 +12,7 @@ from .host import Host
 from .run import run
 
 COMMITS = {"0.1.0": "ff6524c688e3131dd29df27d841dc885d393d9fb", "1.0.0": "5e1b5c629992bf9eade6797a9c20e3c77b81b217",
-           "1.1.0": "939133b9ef754f9c561a9c893886139cb35e4e27", "1.2.0": "9de75d21446f34d86ea504e06a16228a2cf0d1f9"}
+           "1.1.0": "939133b9ef754f9c561a9c893886139cb35e4e27", "1.2.0": "22b1a3b4f7c220b4022b55c29af66718314d6ee8"}
 WITHOUT_FAILPOINTS = ("0.1.0", "1.0.0")  # later releases are built with them, so that a test can leave their jobs open
 BUILD_SECONDS = 1200
 NOT_PACKAGED = ("tests/", "HACKING.md")
