@@ -325,7 +325,7 @@ static void test_attach(void **state) {
 }
 
 static void test_transient(void **state) {
-        const TransientUnit u = { .name = UNIT, .type = "exec", .argv = (const char *const[]){ "/bin/true", NULL } };
+        const TransientUnit u = { .name = UNIT, .argv = (const char *const[]){ "/bin/true", NULL } };
         Fixture *f = *state;
 
         assert_int_equal(transient_unit_run(f->client, &u, LONG, NULL, NULL), 0);

@@ -64,7 +64,6 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
 
         TransientUnit u = {
                 .description = title,
-                .type = "exec",
                 .argv = argv,
                 /* A rollback at shutdown needs these. With dh-etcd.service among them, a restart of etcd would wait for
                  * the stop of the unit that asks for it. */
