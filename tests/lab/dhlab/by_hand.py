@@ -225,7 +225,7 @@ def clone(lab: Lab, member: str, target: str) -> None:
     with the member's data. A real clone is then booted: see reboot()."""
     snapshot = save_snapshot(lab, member)
     wipe(lab, target)
-    copy(lab, member, target, f"{VENDOR_FILES} var/lib/dhetcd")
+    copy(lab, member, target, f"--ignore-failed-read {VENDOR_FILES} var/lib/dhetcd")  # it may have no records yet
     sh(lab, target, f"""
         {ILLUMON}/install/etcd/config_generator.sh --self-signed --servers {lab.host(target).address} \
             --cluster-id {cluster_id(lab, member)} --root-user-dhadmin
