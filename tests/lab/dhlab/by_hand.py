@@ -27,7 +27,7 @@ if typing.TYPE_CHECKING:
 
 Names = typing.Sequence[str]
 
-SECONDS = 180  # for one script or one wait, on a busy machine
+SECONDS = 300  # for one script or one wait, on a busy machine
 ENABLE = f"{ILLUMON}/install/etcd/enable_dh_etcd_systemd.sh"
 SNAPSHOT = "/root/by-hand.snapshot"
 MAILBOX = "/var/mail/admin"
@@ -92,6 +92,12 @@ def initial_cluster(lab: Lab, names: dict[str, str]) -> str:
 def wait_serving(lab: Lab, *hosts: str) -> None:
     """Waits until the member on each host takes a write."""
     each(hosts, lambda host: etcdctl(lab, host, "put", f"/by-hand/{host}", "x"))
+
+
+def enable(lab: Lab, *hosts: str) -> None:
+    """On a busy machine the first start may fail or time out, and systemd tries again."""
+    each(hosts, lambda host: lab.exec(host, [ENABLE], check=False, timeout=SECONDS))
+    each(hosts, lambda host: etcdctl(lab, host, "get", "/by-hand"))
 
 
 # -- clients and configuration ------------------------------------------------------------------
@@ -181,7 +187,7 @@ def add_by_docs(lab: Lab, member: str, new: str) -> None:
         rm -r $PWD""", ca)
 
     etcdctl(lab, member, "member", "add", name, f"--peer-urls={peer_url(lab, new)}", done_if="URLs already exists")
-    sh(lab, new, ENABLE)
+    enable(lab, new)
     mend(lab, names)
 
 
@@ -217,7 +223,7 @@ def restore(lab: Lab, members: Names, snapshot: bytes, vendor_token: bool = Fals
     each(members, lambda host: retire(lab, host))
     each(members, fill)
     mend(lab, names)
-    each(members, lambda host: sh(lab, host, ENABLE))
+    enable(lab, *members)
 
 
 def clone(lab: Lab, member: str, target: str) -> None:

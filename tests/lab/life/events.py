@@ -24,7 +24,11 @@ COMMANDS = {
     "renew-first": "renew --first-phase",
     "doctor": "doctor",
 }
-HAPPENINGS = ("off", "on", "timer", "prune", "state", "same-ca")
+# The events that are methods of Hands, with their number of hosts; None is any number.
+BY_HAND = {"page-add": 2, "docs-add": 2, "hand-remove": 2, "hand-backup": 1, "hand-restore": 1, "token-restore": 1,
+           "clone": 2, "wipe": 1, "image": 1, "revert": 1, "patch": 1, "forget": None, "purge": 1}
+HAPPENINGS = {"off": None, "on": None, "timer": 0, "night": 1, "prune": None, "state": 1, "same-ca": 0, "install": None}
+HOST_COUNTS = {verb: 1 + len(re.findall(r"{\d}", command)) for verb, command in COMMANDS.items()} | BY_HAND | HAPPENINGS
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,12 +49,12 @@ def parse_one(text: str) -> Event:
     verb, *words = text.split()
     hosts = tuple(word for word in words if word in HOSTS)
     settings = dict(word.split("=", 1) for word in words if re.fullmatch(r"(at|name)=.+|cut=dh[1-4]", word))
-    if verb not in (*COMMANDS, *HAPPENINGS) or len(hosts) + len(settings) + ("boots" in words) != len(words):
+    if verb not in HOST_COUNTS or len(hosts) + len(settings) + ("boots" in words) != len(words):
         raise ValueError(f"'{text.strip()}' is not a valid event")
-    if verb in COMMANDS and len(hosts) != 1 + len(re.findall(r"{\d}", COMMANDS[verb])):
+    if HOST_COUNTS[verb] not in (None, len(hosts)):
         raise ValueError(f"'{text.strip()}' has the wrong number of hosts")
-    if verb == "state" and (len(hosts) != 1 or settings.get("name") not in STATES):
-        raise ValueError(f"'{text.strip()}' needs one host, and one of these names: {', '.join(STATES)}")
+    if verb == "state" and settings.get("name") not in STATES:
+        raise ValueError(f"'{text.strip()}' needs one of these names: {', '.join(STATES)}")
     return Event(verb, hosts, boots="boots" in words, **settings)
 
 

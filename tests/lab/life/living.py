@@ -2,13 +2,14 @@
 """Lives one life in a lab of its own."""
 
 import dataclasses
+import os
 import pathlib
 import shutil
 import time
 import traceback
 import typing
 
-from dhlab import Lab, LabError, paths
+from dhlab import Lab, LabError, cgroup, paths
 
 from . import oracle
 from .draw import Draw
@@ -25,6 +26,7 @@ class Life:
     length: int = 0
     fault: str = ""
     seconds: float = 0
+    processor_seconds: float = 0
 
     @property
     def symptom(self) -> str:
@@ -40,6 +42,7 @@ def new_lab(name: str) -> Lab:
 def live_in(lab: Lab, life: Life, log: typing.Callable[[str], None]) -> None:
     """Raises LabError if the life is wrong. `life.events` are then those that have happened."""
     world = World(lab, lambda line: log(f"    {line}"))
+    is_over = False
     try:
         world.rest()
         events = life.events if life.seed is None else Draw(world, life.seed).life(life.length)
@@ -49,16 +52,33 @@ def live_in(lab: Lab, life: Life, log: typing.Callable[[str], None]) -> None:
             log(str(event))
             world.happen(event)
         log("the end")
+        is_over = True
         world.end()
         oracle.check(world)
         if life.seed is not None and not (world.power_cuts and oracle.new_beginnings(world)):
             raise LabError("no restore has succeeded: the operator has tried several times")
+    except LabError as e:
+        where = f"after '{life.events[-1]}'" if life.events and not is_over else "at the end"
+        lines = [e.what, f"seen {where}, on {e.host}" if e.host else f"seen {where}"]
+        last = {(one.host.name, one.command): one for one in world.answers[-30:]}
+        lines += [f"{one.host.name}# {one.command} -> {one.code} {one.text[:400]}"
+                  for one in sorted(last.values(), key=world.answers.index)[-8:]]
+        raise LabError("\n  ".join(lines + world.watch.evidence())) from e
     finally:
         world.writes.stop()
 
 
+def processor_seconds(lab: Lab) -> float:
+    """The time of the hosts, of this process and of its commands. It needs the lab to be up."""
+    try:
+        hosts = int((cgroup.mount() / cgroup.of(lab.name) / "cpu.stat").read_text().split()[1]) / 1e6
+    except FileNotFoundError:
+        hosts = 0
+    return hosts + sum(os.times()[:4])
+
+
 def live(life: Life, logs: pathlib.Path, verbose: bool, keep: bool) -> Life:
-    began, lab = time.monotonic(), new_lab(life.name)
+    began, used, lab = time.monotonic(), sum(os.times()[:4]), new_lab(life.name)
     with open(logs / f"{life.name}.log", "w", buffering=1, encoding="utf-8") as file:
         def log(line: str) -> None:
             print(time.strftime("%T"), line, file=file)
@@ -73,6 +93,7 @@ def live(life: Life, logs: pathlib.Path, verbose: bool, keep: bool) -> Life:
             life.fault = f"the test itself has failed: {traceback.format_exc()}"
         print(f"{life.fault or 'right'}\n{to_text(life.events)}", file=file)
 
+    life.processor_seconds = processor_seconds(lab) - used
     if life.fault:
         lab.save_logs()
         for host in lab.hosts:

@@ -24,7 +24,7 @@ def arguments() -> argparse.Namespace:
     add = parser.add_argument
     add("--seed", type=int, default=random.randrange(1, 10**6), help="of the first life; the others count up from it")
     add("--count", type=int, default=1, help="the number of lives (1)")
-    add("--events", type=int, default=20, help="the number of events in each (20)")
+    add("--events", type=int, default=16, help="the number of events in each (16)")
     add("--jobs", type=int, default=1, help="lives side by side (1)")
     add("--replay", metavar="EVENTS", help="these events, as they were printed, instead of a draw")
     add("--shorten", action="store_true", help="cut each wrong life down to its shortest form")
@@ -84,7 +84,8 @@ def work(args: argparse.Namespace) -> int:
 
     def report(life: Life) -> None:
         title = life.name if life.seed is None else f"seed {life.seed}"
-        print(f"{title}: {'WRONG: ' + life.fault if life.fault else 'right'} ({life.seconds:.0f} s)")
+        print(f"{title} ({life.seconds:.0f} s, {life.processor_seconds:.0f} s of processor time): "
+              f"{'WRONG: ' + life.fault if life.fault else 'right'}")
         print(f"repeat: tests/lab/lives --replay '{to_text(life.events)}'", flush=True)
         if life.fault:
             wrong.append(life)

@@ -2,6 +2,7 @@
 """What must hold at the end of a life."""
 
 import contextlib
+import math
 import time
 
 from dhlab import LabError, clients
@@ -9,6 +10,7 @@ from dhlab.client import Client
 from dhlab.run import wait_until
 
 from . import writes
+from .watch import voters_of
 from .world import World
 
 TOOK_EFFECT = ("succeeded", "failed", "rescued")
@@ -20,26 +22,38 @@ def new_beginnings(world: World) -> list[dict]:
             if job["kind"] in ("restore", "rescue") and job["state"] in TOOK_EFFECT]
 
 
+def production_writes(world: World) -> list[writes.Write]:
+    copies = {seat.identity for seat in world.expected.seats.values() if seat.cluster.is_copy}
+    return [write for write in world.writes.acknowledged if (write.cluster, write.member) not in copies]
+
+
 def announced_losses(world: World) -> set[writes.Write]:
     queued = {job["job"]: job["queued_usec"] / 1e6 for job in world.records.values()}
-    all_writes, lost = world.writes.acknowledged, set()
+    partings = [queued[job["job"]] for job in new_beginnings(world)] + [one.began for one in world.hands.restores]
+    all_writes, parted = production_writes(world), min(partings, default=math.inf)
+    lost = writes.lost_by_abandon(all_writes, {seat.identity for seat in world.given_up}, parted)
+
+    def lost_by_restore(boots: list[float], saved: float, began: float, ended: float) -> set[writes.Write]:
+        if any(saved < when < began for when in world.given_up.values()):  # the backup may be of the side that went
+            saved = min(saved, parted)
+        return writes.lost_by_restore(all_writes, boots, saved, began, ended)
+
     for job in new_beginnings(world):
         began, backup = queued[job["job"]], job["options"].get("from-snapshot")
         if backup:
             saved = next(when for name, when in queued.items() if name in backup)
-            lost |= writes.lost_by_restore(all_writes, world.boot_times, saved, began, job["ended_usec"] / 1e6)
+            lost |= lost_by_restore(world.boot_times, saved, began, job["ended_usec"] / 1e6)
         else:
             lost |= writes.lost_by_rescue(all_writes, world.boot_times, world.lab.host(job["nodes"][0]).name, began)
-    for side, ended in world.abandoned:
-        parted = min((queued[job["job"]] for job in new_beginnings(world)), default=ended)
-        lost |= writes.lost_by_abandon(all_writes, side, parted, ended)
+    for saved, began, ended in world.hands.restores:
+        lost |= lost_by_restore([], saved - writes.UNCOMMITTED_SECONDS, began, ended)
     return lost
 
 
 def check_one_cluster(world: World) -> set[str]:
     """Returns its members."""
     def agreed() -> set[str]:
-        lists = {host.name: world.member_list(host) for host in world.on() if host.reachable(2380)}
+        lists = {host.name: voters_of(world.lab, host) for host in world.on() if host.reachable(2380)}
         if not lists or any(members != set(lists) for members in lists.values()):
             raise LabError(f"etcd runs on these hosts, with these members: {lists}")
         return set(lists)
@@ -61,7 +75,7 @@ def check_nothing_open(world: World) -> None:
 
 
 def check_clients(world: World, members: set[str]) -> list[str]:
-    """Every host that has clients writes, a former member too. Returns the keys."""
+    """Every host that has clients writes, a former member too once the installer has run. Returns the keys."""
     world.lab.check_clients(*sorted(members), complete=True)
     keys = []
     for host in world.with_clients():
@@ -82,7 +96,7 @@ def check_data(world: World, member: str, written: list[str]) -> None:
         raise LabError("keys are missing: those from before the life, or those of the hosts' clients", member)
 
     announced = announced_losses(world)
-    lost = [write for write in world.writes.acknowledged if write.key not in found and write not in announced]
+    lost = [write for write in production_writes(world) if write.key not in found and write not in announced]
     if lost:
         first, last = (time.strftime("%T", time.localtime(write.time)) for write in (lost[0], lost[-1]))
         raise LabError(f"acknowledged writes are lost: {len(lost)}, from {first} to {last}, at "

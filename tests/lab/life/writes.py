@@ -78,6 +78,6 @@ def lost_by_rescue(writes: list[Write], boots: list[float], survivor: str, began
          if (write.cluster, write.member) in others and just_returned(write, boots)}
 
 
-def lost_by_abandon(writes: list[Write], side: set[str], parted: float, ended: float) -> set[Write]:
-    """All that the side took since the cluster was split."""
-    return {write for write in writes if write.host in side and parted < write.time < ended}
+def lost_by_abandon(writes: list[Write], side: typing.Container[tuple[int, int]], parted: float) -> set[Write]:
+    """All that the side's members, given by cluster ID and member ID, took since the cluster was split."""
+    return {write for write in writes if (write.cluster, write.member) in side and write.time > parted}

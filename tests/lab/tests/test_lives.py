@@ -21,10 +21,27 @@ class ShortLife:
             print(*lines, sep="\n")
         return "\n".join(lines)
 
+    def live_whole(self, events):
+        said = self.live(events)
+        self.assertNotIn("not possible:", said)
+        return said
+
+
+class Clone(ShortLife, LabCase):
+    def test_its_job_leaves_production_alone(self):
+        self.live_whole("defrag dh1; clone dh1 dh4; defrag dh4; timer")
+
+
+class RebuiltMember(ShortLife, LabCase):
+    lab_options = {**ShortLife.lab_options, "hosts": 3}
+
+    def test_it_stays_while_no_etcd_answers(self):
+        self.live_whole("purge dh3; off dh3; remove dh1 dh3; on dh3; page-add dh1 dh3; install dh3; timer; patch dh3")
+
 
 class FormerMember(ShortLife, LabCase):
-    def test_its_clients_follow(self):
-        """It catches up twice, and its journal has the cluster ID mismatch of its return."""
+    def test_it_is_stopped_once(self):
+        """A later job leaves it alone. Its journal has the cluster ID mismatch of its return."""
         said = self.live("backup dh1; off dh3; restore dh1; on dh3; add dh1 dh4")
         self.assertNotIn("cluster-id-mismatch", said)
         self.assertIn("initial-cluster-state: existing\n", self.lab.read("dh3", "/etc/etcd/dh/latest/config.yaml"))
