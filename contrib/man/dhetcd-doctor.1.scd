@@ -46,15 +46,18 @@ them apart.
 
 *cluster-split*
 	An endpoint of the root client, or a member's URL, answers for another cluster, as happens when members return after a
-	restore. This host's own member decides which cluster dhetcd uses; if it is not running, jobs are refused. After a rescue or
-	restore by dhetcd, the finding names the current cluster, and the members that were left out and are still running. Where both
+	restore. This host's own member decides which cluster dhetcd uses; if it is not running, jobs are refused. Where both
 	clusters may be in use, each is a finding, with its members, revision, keys and last entry; see *dhetcd-history*(7).
 
 *history-damaged*, *host-behind*
 	A host's copy of the cluster's history cannot be read; a host has missed a job, and has not caught up, or cannot.
 
+*host-awaited*
+	A job has gone on without a member, and an etcd answers at its address, but dhetcd has not stopped it or found it to be a stranger.
+
 *former-member*, *job-unfinished*
-	Notes: this host has left the cluster; only the first phase of a renewal is done.
+	Notes: this host has left the cluster; only the first phase of a renewal is done. The first is a warning while etcd is still
+	enabled with the data of a member that was removed.
 
 *data-differs*
 	The voters have different hashes of their data at one revision. The member that differs from the majority is named.

@@ -2,7 +2,7 @@ dhetcd-history(7)
 
 # NAME
 
-dhetcd-history, dhetcd-history.service - the cluster's history, hosts that return, and splits
+dhetcd-history, dhetcd-history.service - the cluster's history, hosts that return, splits, and copies
 
 # DESCRIPTION
 
@@ -12,8 +12,8 @@ state that it left: etcd's cluster ID, the members and their certificates, the h
 and an unfinished renewal. Entries are ordered by ancestry; their times are only shown. They are never pruned.
 
 A job that has put everything back on every host leaves no entry. *dhetcd rollback* leaves one of its own. If the members were changed
-by hand, the next job records etcd's member list as an _adoption_. If etcd's cluster ID has changed too, the hosts that are no longer
-members count as left out by a restore.
+by hand, the next job records etcd's member list as an _adoption_. An adoption only records: it gives no order, and
+waits for no host.
 
 For *restore*, *rescue* and *renew* the entry is also the decision: a host that takes the job over goes forward if any host has it.
 For a change of members etcd's member list decides, and the entry follows.
@@ -25,22 +25,40 @@ recover --all*, and by *dhetcd-recover.timer* while a host has missed an entry a
 host that a rescue or restore has left out, the unit keeps running, and tries that host's ssh port every few seconds. Either side of a
 connection learns from the other, so one host with an ssh key is enough.
 
-A host that has missed entries brings itself in line with the last one. Nothing else happens after a job has ended.
+Outside a job a host changes for two reasons only. It completes or rolls back the job whose lock it holds. Or it carries out an order.
 
-- It completes or undoes the job that had locked it, and drops the lock.
-- If it is no longer a member, its etcd is stopped and disabled, and its data is moved aside. If it was left out, it gets
-  *initial-cluster-state: existing*, so that a later start founds no empty cluster.
-- Its client folders get the present endpoints and certificates. Their passwords and _cluster_id_ stay until the installer runs.
+# ORDERS
 
-A former member keeps asking at boot and by the timer, as long as the members accept its login. So its clients follow later changes of
-members and certificates, up to five minutes late.
+A job that goes on without a member gives it an order, and its plan says so:
 
-A host that was left out, and whose machine is later reverted to an earlier snapshot, is treated as on its first return. No other host
-waits for it by then, so this needs its own ssh key. A machine that is reverted to the middle of a job only drops that job's lock, once
-a later job has run. If the job had blocked the start of its etcd, the block stays.
+- A member that *remove*, *replace*, *restore*, *rescue* or *abandon* takes out of the cluster stops and disables its etcd, and moves its
+  data aside. Its client folders get the present endpoints and certificates; their passwords and _cluster_id_ stay until the installer
+  runs. If it was left out, it gets *initial-cluster-state: existing*, so that a later start founds no empty cluster.
+- A member that stays, and has missed a change of members, gets the present members in _config.yaml_ and its client folders.
 
-A host that belongs to another installation by then is left alone, and so is one that was added again by hand. A host with dhetcd 1.0 or
-1.1 keeps no history, so another host does all this for it. With 1.0 its client folders stay as they are until it is upgraded.
+The host carries the order out only if all of this is known to be true at that moment:
+
+. The history comes from the host's own installation: each change of members in it keeps a member, back to an entry or a member that the
+  host knows.
+. The host's data is that of the member: the head of etcd's write-ahead log has the cluster ID and the member ID that the job recorded.
+  A job without a quorum may learn only the cluster ID; then the host's *initial-cluster* has to name a member that stayed. A host that
+  still has the lock of an ended job needs no IDs.
+. The cluster that gave the order has a quorum, and its member list agrees. Until it answers, the order waits.
+. The order is not spent. It is spent once it was carried out or found not to apply, and both the host and the cluster remember that.
+
+Each such change is a warning in the host's journal (*MEMBER_STOPPED* or *HOST_RETURNED*) and a notification. Both name the job, who
+requested it, and the commands that undo the change.
+
+A former member for which no order holds is never changed, but reported. That concerns an entry without IDs, and a machine that is reverted
+to an image from before its order. If it could serve beside the cluster, it is one side of a split. If etcd has removed it, the report has
+the command that disables it. A host that was added again by hand, or belongs to another installation by now, is left alone.
+
+A former member's clients get no later changes; they are the installer's business, like those of any other host. A machine that is reverted
+to the middle of a job only drops that job's lock, once a later job has run. If the job had blocked the start of its etcd, the block stays.
+
+To end the waiting for a former member that will never return, or whose address now refuses the login, run on a member:
+
+	dhetcd abandon ADDRESS
 
 # JOBS THAT WERE INTERRUPTED
 
@@ -67,18 +85,33 @@ the members, revision, keys and last entry of each side. Choose one, and name an
 
 The command works on either side. Writes are not merged; the side that goes keeps its data beside its data directories.
 
-A side that is unreachable when it is abandoned stops on its return, even if it serves then. But the decision covers only the entries
+A side that is unreachable when it is abandoned stops on its return, even if it serves then, once the other side has a quorum. But the decision covers only the entries
 that the side was seen to have. If a job has changed it since, its own *abandon* included, the split is reported again.
 
 A rescue without a backup keeps etcd's cluster ID. So etcd itself tells old members that reach the rescued one that they were removed, and
 they exit, with their data in place. If their side stays, *abandon* starts them again. To go on with the old members while the rescued
 one is off, first run *dhetcd remove* for it there.
 
-No history shows a restore by hand before the next job, or one whose entry was lost. Then nothing is stopped or logged, but the doctor
-of an old member finds both sides by etcd's cluster IDs, and *abandon* works on either.
+A restore by hand gives no order, and nor does one whose entry was lost. Then nothing is stopped, but the doctor of an old member finds
+both sides by etcd's cluster IDs, and *abandon* works on either.
 
 One case leaves no trace: a side that was only cut off during the rescue, served on without a boot or a job, and has lost its quorum or
 was restarted just before the sides meet. It is stopped, and its data is kept.
+
+# COPIES
+
+A copy of the members' machines at other addresses is another cluster, even with the same keys and records. Neither changes the other, and
+the two are no split. To make one, for tests:
+
+. Boot the images at their new addresses, with *dh-etcd.service* disabled. Remove the schedules that they have inherited (*dhetcd
+  unschedule*), and check the recipients in _notify.conf_.
+. Give the copies a configuration of their own: run the vendor's generator with their addresses, and unpack the server and client files on
+  each. The endpoints of the client folders must no longer name the original's members.
+. Move the old data directories aside, and start etcd. For the original's data, run *dhetcd restore* with a file from its *dhetcd backup
+  --export*.
+
+While a copy's _config.yaml_, data or root client leads to the original's members, its jobs are refused. The first job of the finished
+copy sets the inherited history aside, and begins its own.
 
 # FILES
 
@@ -90,7 +123,7 @@ _/var/lib/dhetcd/history.jsonl_
 	no longer stopped on their return; see *SPLITS*.
 
 _/var/lib/dhetcd/history.jsonl.ID_
-	An earlier history of this host whose last entries were replaced, as those of an abandoned side are.
+	An earlier history of this host whose last entries were replaced, as those of an abandoned side or a copy are.
 
 _/var/lib/dhetcd/history-state.json_
 	What only this host knows: whether it has to catch up, whom it has heard of, and who is on another side. If it is damaged,

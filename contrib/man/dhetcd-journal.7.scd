@@ -219,7 +219,11 @@ The plan of a rescue or restore.
 
 *MEMBER_STOPPED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71++
-A member that was left out has returned, and its etcd was stopped.
+A former member has returned, and its etcd was stopped.
+
+*HOST_RETURNED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a73++
+HOST has returned after job JOB went on without it.
 
 *CLUSTER_SPLIT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a72++

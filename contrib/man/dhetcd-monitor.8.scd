@@ -21,7 +21,7 @@ _/etc/dhetcd/notify.conf_ has the format of systemd's *EnvironmentFile=*. If a U
 
 *WEBHOOK=*
 	A URL that gets JSON by POST, by way of *curl*(1). Its *text* is for people. A job is sent as *dhetcd show* prints it. Any other
-	message has *host* and *event*, such as "test", "unit-failed", "member-stopped", or "findings" with the arrays *appeared* and *gone*.
+	message has *host* and *event*, such as "test", "unit-failed", "member-stopped", "host-returned", or "findings" with the arrays *appeared* and *gone*.
 
 # UNITS
 

@@ -263,7 +263,7 @@ point of no return, and *prune* deletes them.
 # ENDING A SPLIT
 
 *dhetcd abandon* finds the two sides (*abandon-probe*). *abandon-decide*, the point of no return, records in the history which side
-stays. *abandon-stop* waits until the other side has stopped its members; see *dhetcd-history*(7).
+stays, or that a former member is no longer awaited. *abandon-stop* waits until the other side has stopped its members; see *dhetcd-history*(7).
 
 # OUTAGES
 

@@ -262,7 +262,8 @@ backup may be a file, an existing file takes precedence over an abbreviation.
 
 *abandon* _NODE_
 	End a split: the members on the side of _NODE_ are stopped and disabled, their data is moved aside, and their clients get the
-	other side's endpoints. Those that are off follow when they return. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.rescue*.
+	other side's endpoints. Those that are off follow when they return. If there is no split, and _NODE_ is a former member that has
+	not returned, the cluster stops waiting for it. Asks for confirmation; see *--yes*. Needs *org.dhetcd1.rescue*.
 
 *rollback* _JOB_
 	Undo a finished addition. Its nodes leave the member list, newest first and while they are alive. Their etcd is stopped,

@@ -201,9 +201,8 @@ static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, cha
         return add_own_host(w, own, reterr);
 }
 
-/* The roster grows by the hosts whose jobs hold the locks that are found, and by members that were left out. */
+/* The roster grows by the hosts whose jobs hold the locks that are found, and by the other side of a split. */
 static int examine_hosts(Work *w, View *v) {
-        _cleanup_strv_ char **tried = NULL;
         size_t asked;
 
         do {
@@ -215,7 +214,7 @@ static int examine_hosts(Work *w, View *v) {
                 if (r < 0)
                         return r;
 
-                r = inspect_related_hosts(INSPECTOR(w), v, &tried, &related);
+                r = inspect_related_hosts(v, &related);
                 if (r < 0)
                         return r;
 
@@ -223,7 +222,8 @@ static int examine_hosts(Work *w, View *v) {
                 if (r < 0)
                         return r;
         } while (w->roster.n_hosts > asked);
-        return 0;
+
+        return inspect_awaited_hosts(INSPECTOR(w), v);
 }
 
 /* A host that cannot ask etcd at all is examined all the same. */

@@ -34,6 +34,7 @@ static int make_record(const Work *w, RosterRecord *ret) {
                 return -ENOMEM;
 
         ret->cluster_id = w->roster.cluster_id;
+        ret->examined_cluster_id = w->roster.examined_cluster_id;
         ret->election_timeout_usec = roster_election_timeout(&w->roster);
         ret->baseline = w->roster.baseline;
         ret->decided = w->roster.decided;
@@ -131,6 +132,7 @@ int work_take_roster(Work *w, const RosterRecord *record, const char *source, ch
                 return r;
 
         w->roster.decided = record->decided;
+        w->roster.examined_cluster_id = record->examined_cluster_id;
         w->roster.baseline = json_incref((json_t *) record->baseline);
         w->roster.notes = json_incref((json_t *) record->notes);
         w->roster.saved_election_usec = record->election_timeout_usec;

@@ -57,6 +57,7 @@ typedef struct Roster {
         size_t n_hosts;
         uint64_t saved_election_usec; /* as plan.json has it, for a recovery, which has no facts of the hosts */
         uint64_t etcd_cluster_id;     /* 0: not known, as in a recovery */
+        uint64_t examined_cluster_id; /* etcd's before the job, which a restore changes; 0: unknown */
         json_t *baseline;      /* the findings of the preflight (inspect/checks/check.h); NULL: it ran no such checks */
         bool decided;          /* the job goes forward, whoever recovers it; set before any member acts on that */
         char *entry;           /* of the history, on which the job builds; NULL until it has all its locks */

@@ -168,26 +168,26 @@ int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresse
         return 0;
 }
 
-/* A member that a rescue or a restore has left out matters only while its etcd runs. */
-static int add_left_out_hosts(const Inspector *in, const View *v, const ViewHost *h, char ***tried, char ***addresses) {
-        for (size_t i = 0; in->etcd && i < strv_length(h->facts.origin.left_out) && i < EXAMINED_HOSTS_MAX; i++) {
-                const char *address = h->facts.origin.left_out[i];
-                _cleanup_free_ char *peer_url = NULL;
+/* The address of a former member may belong to a stranger by now, so its host is not examined. */
+int inspect_awaited_hosts(const Inspector *in, View *v) {
+        const ViewHost *own = view_this_host(v);
 
-                if (address_check(address) < 0 || view_host(v, address) || strv_contains(*tried, address))
-                        continue;
+        if (!in->etcd || !own)
+                return 0;
 
-                peer_url = address_url(address, DH_ETCD_PEER_PORT);
-                if (!peer_url || strv_append(tried, address) < 0)
+        STRV_FOREACH (address, own->facts.awaited) {
+                _cleanup_free_ char *peer_url = address_url(*address, DH_ETCD_PEER_PORT);
+
+                if (!peer_url)
                         return -ENOMEM;
-
-                if (inspect_peer_answers(in, peer_url) && strv_append(addresses, address) < 0)
+                if (!view_host(v, *address) && inspect_peer_answers(in, peer_url) &&
+                    strv_append(&v->awaited_running, *address) < 0)
                         return -ENOMEM;
         }
         return 0;
 }
 
-int inspect_related_hosts(const Inspector *in, const View *v, char ***tried, char ***addresses) {
+int inspect_related_hosts(const View *v, char ***addresses) {
         FOREACH_VIEW_HOST (h, v) {
                 int r;
 
@@ -200,10 +200,6 @@ int inspect_related_hosts(const Inspector *in, const View *v, char ***tried, cha
                         if (r < 0)
                                 return r;
                 }
-
-                r = add_left_out_hosts(in, v, h, tried, addresses);
-                if (r < 0)
-                        return r;
         }
         return 0;
 }

@@ -92,9 +92,11 @@ int view_add_own_facts(View *v, const HostFacts *own) _must_check_;
 /* Appends the addresses of the members and, where no quorum answers, those that this host's config.yaml names. */
 int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses) _must_check_;
 
-/* Appends the addresses of the hosts whose jobs have locked a host of the view, and of running members that were left
- * out. `tried` keeps a later call from trying those members again. */
-int inspect_related_hosts(const Inspector *in, const View *v, char ***tried, char ***addresses) _must_check_;
+/* Finds the former members that have not been heard of, and whose peer port answers. */
+int inspect_awaited_hosts(const Inspector *in, View *v) _must_check_;
+
+/* Appends the addresses of the hosts whose jobs have locked a host of the view, and of the other side of a split. */
+int inspect_related_hosts(const View *v, char ***addresses) _must_check_;
 
 /* ---- gather-survey.c ---- */
 

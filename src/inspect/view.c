@@ -47,6 +47,7 @@ void view_done(View *v) {
         }
         view_cluster_done(&v->cluster);
         view_hosts_done(v);
+        strv_free(TAKE_PTR(v->awaited_running));
         free(TAKE_PTR(v->installer_dir));
 }
 

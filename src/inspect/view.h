@@ -128,6 +128,7 @@ typedef struct View {
         size_t n_hosts;
         ViewSide sides[4];
         size_t n_sides;                /* 0: the cluster is not split */
+        char **awaited_running;        /* the former members that have not been heard of, and whose peer port answers */
         const ViewScratch *scratch;    /* NULL: the new nodes run in no scratch cluster */
         char *installer_dir;           /* the folder of the vendor's installer; NULL: not known */
         bool installer_cnf_is_current; /* the cluster.cnf in that folder already names the members */

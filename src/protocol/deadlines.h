@@ -34,6 +34,7 @@
 #define WATCH_RETRY (20 * USEC_PER_SEC)      /* for a host that is up, and at which the login fails */
 #define WATCH_PAUSE_MAX (200 * USEC_PER_SEC) /* ssh may reach a host in a way that a plain connection does not */
 #define RETURN_GRACE (30 * USEC_PER_SEC)     /* a side that has had its quorum for longer may be in use */
+#define VERDICT_LIFETIME (30 * USEC_PER_SEC) /* for so long a host acts on what another host has found of its order */
 #define LEADER_LOSS_TIMEOUT (5 * USEC_PER_SEC)
 #define CATCH_UP_TIMEOUT (60 * USEC_PER_SEC) /* a job waits so long for hosts that have missed something */
 #define CATCH_UP_INTERVAL (300 * USEC_PER_MSEC)

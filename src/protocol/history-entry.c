@@ -15,6 +15,8 @@ DEFINE_RECORD(EntryHost, entry_host,
         FIELD(abandoned, .empty = EMPTY_OMIT),
         FIELD(missed, .empty = EMPTY_OMIT),
         FIELD(seen),
+        FIELD(identity.cluster_id, .key = "etcd_cluster_id", .empty = EMPTY_OMIT),
+        FIELD(identity.member_id, .key = "member_id", .empty = EMPTY_OMIT),
         FIELD(hostname),
         FIELD(name),
         FIELD(peer_url),
@@ -67,13 +69,16 @@ DEFINE_RECORD(HistoryState, history_state,
         FIELD(heard, .empty = EMPTY_OMIT),
         FIELD(served_without, .empty = EMPTY_OMIT),
         FIELD(rivals, .empty = EMPTY_OMIT),
-        FIELD(rivals_last));
+        FIELD(rivals_last),
+        FIELD(rivals_cluster_id, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(HistoryStatus, history_status,
         FIELD(last),
         FIELD(damage),
         FIELD_RECORD(state, history_state),
-        FIELD(lines));
+        FIELD(lines),
+        FIELD(heeds_verdicts, .empty = EMPTY_OMIT),
+        FIELD(verdict));
 /* clang-format on */
 
 unsigned entry_number(const char *id) {
@@ -140,4 +145,21 @@ const char *heard_key(char ret[static HEARD_KEY_SIZE], const EntryHost *host) {
 
 bool host_is_awaited(const HistoryState *state, const EntryHost *host) {
         return host && host->missed > 0 && !strv_contains(state->heard, HEARD_KEY(host));
+}
+
+static const char *const verdict_names[_ORDER_VERDICT_MAX] = {
+        [ORDER_DUE] = "due",
+        [ORDER_VOID] = "void",
+        [ORDER_UNPROVEN] = "unproven",
+};
+
+const char *verdict_to_string(OrderVerdict v) {
+        return verdict_names[v];
+}
+
+OrderVerdict verdict_from_string(const char *name) {
+        for (OrderVerdict v = 0; name && v < _ORDER_VERDICT_MAX; v++)
+                if (streq(verdict_names[v], name))
+                        return v;
+        return ORDER_WAITS;
 }

@@ -5,6 +5,7 @@
 
 #include "basic/string-util.h"
 #include "job-record.h"
+#include "member-identity.h"
 #include "tls-facts.h"
 
 #define ENTRY_HOSTS_MAX 64U
@@ -23,6 +24,7 @@ typedef struct EntryHost {
         bool abandoned;      /* a person has decided that it stops, even if it is in use */
         unsigned missed;     /* the number of the last entry that was made without it; 0: it has been heard of since */
         const char *seen;    /* the last entry of its side that was known when it was abandoned; NULL: any */
+        MemberIdentity identity; /* that an order is for; a member that stays has the entry's cluster ID */
 
         const char *hostname, *name, *peer_url, *client_url;
         const char *certificate; /* a digest of its client port's certificates */
@@ -105,6 +107,7 @@ typedef struct HistoryState {
         char *const *served_without; /* the members that it could not reach while its etcd had a quorum */
         char *const *rivals;         /* the hosts on the other side of a split */
         const char *rivals_last;     /* the last entry that they were seen to have */
+        uint64_t rivals_cluster_id;  /* of their data */
 } HistoryState;
 DECLARE_RECORD(HistoryState, history_state);
 
@@ -115,12 +118,35 @@ const char *heard_key(char ret[static HEARD_KEY_SIZE], const EntryHost *host);
 /* Returns whether the host has missed an entry, and has not been heard of since. */
 bool host_is_awaited(const HistoryState *state, const EntryHost *host);
 
+/* What becomes of a job's order to a host that has missed the job. */
+typedef enum OrderVerdict {
+        ORDER_NONE,     /* there is no order */
+        ORDER_WAITS,    /* the cluster that gave it has not confirmed it */
+        ORDER_HELD,     /* the host is on another side of a split, and a person has to choose */
+        ORDER_DUE,      /* the host carries it out now */
+        ORDER_VOID,     /* it does not apply */
+        ORDER_UNPROVEN, /* it is not known to apply, and a person has to stop the member */
+        ORDER_STRANGER, /* the address belongs to another installation */
+        _ORDER_VERDICT_MAX,
+} OrderVerdict;
+
+/* Only the verdicts on which a host acts have a name; the others give NULL. An unknown name is ORDER_WAITS. */
+const char *verdict_to_string(OrderVerdict v);
+OrderVerdict verdict_from_string(const char *name);
+
+/* Returns whether the order is spent without being carried out. */
+static inline bool verdict_ends_order(OrderVerdict v) {
+        return v == ORDER_VOID || v == ORDER_UNPROVEN || v == ORDER_STRANGER;
+}
+
 /* The answer to ReadHistory, and without `lines` one of a host's facts. */
 typedef struct HistoryStatus {
         Pool *pool;
         const char *last;   /* the ID of the last entry; NULL: the host's release keeps no history */
         const char *damage; /* why the history cannot be read; it counts as empty then */
         HistoryState state;
-        const char *lines; /* the entries that were asked for, or the first of them */
+        const char *lines;   /* the entries that were asked for, or the first of them */
+        bool heeds_verdicts; /* dhetcd 1.2 does not */
+        const char *verdict; /* that it was given just now */
 } HistoryStatus;
 DECLARE_RECORD(HistoryStatus, history_status);

@@ -73,7 +73,9 @@ typedef struct HostFacts {
                 char *const *left_out;
         } origin;
         HistoryStatus history;
-        const char *left_by; /* the job with which it has left the cluster, by its history */
+        const char *left_by;     /* the job with which it has left the cluster, by its history */
+        char *const *awaited;    /* the former members that have an order, and have not been heard of */
+        MemberIdentity identity; /* of the data in its data directory */
         const Unfinished *unfinished;
         bool state_with_data; /* dhetcd's state is on the file system of etcd's data */
         struct {

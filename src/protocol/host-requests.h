@@ -78,7 +78,9 @@ typedef struct WriteHistoryRequest {
         const char *expect, *result; /* the IDs of the last entry, before and after */
         unsigned keep;               /* so many entries stay */
         const char *lines;
-        bool quiet; /* the caller is the host's own dhetcd-history.service */
+        bool quiet;          /* the caller is the host's own dhetcd-history.service */
+        bool judged;         /* the caller has checked where the entries come from, which dhetcd 1.2 does not */
+        const char *verdict; /* on the order that they have for this host */
 } WriteHistoryRequest;
 
 /* Changes the members of HistoryState that are not NULL here. */
@@ -87,7 +89,10 @@ typedef struct NoteHistoryRequest {
         const char *expect;
         const char *failure;
         char *const *heard, *const *served_without, *const *rivals;
-        const char *rivals_last; /* goes with `rivals` */
+        const char *rivals_last; /* these two go with `rivals` */
+        uint64_t rivals_cluster_id;
+        const char *verdict; /* on the order that the host has not carried out yet */
+        bool quiet;          /* as above */
         bool caught_up;
         bool in_line; /* dhetcd-history.service has nothing left to do */
         bool wake;    /* it is started, unless it runs */

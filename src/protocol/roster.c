@@ -17,6 +17,7 @@ DEFINE_RECORD(RosterHost, roster_host,
 
 DEFINE_RECORD(RosterRecord, roster_record,
         FIELD(cluster_id),
+        FIELD(examined_cluster_id, .empty = EMPTY_OMIT),
         FIELD(election_timeout_usec),
         FIELD(baseline),
         FIELD_LIST(hosts, roster_host),

@@ -19,7 +19,8 @@ DECLARE_RECORD_PART(RosterHost, roster_host);
 /* jobs/JOB/plan.json, on the job's host. */
 typedef struct RosterRecord {
         Pool *pool;
-        const char *cluster_id; /* the vendor's */
+        const char *cluster_id;       /* the vendor's */
+        uint64_t examined_cluster_id; /* etcd's, before the job; 0: unknown */
         uint64_t election_timeout_usec;
         const json_t *baseline; /* { KEY: true }: the findings from before the job */
         const RosterHost *hosts;

@@ -55,8 +55,8 @@ int host_read_history(HostClient *h, const History *known, HistoryStatus *ret_st
         return read_entries(h, ret_status->last, ret, reterr);
 }
 
-int host_write_history(HostClient *h, const char *job, const History *present, const History *next, bool quiet,
-                       char **reterr) {
+int host_write_history(HostClient *h, const char *job, const History *present, const History *next,
+                       OrderVerdict verdict, bool quiet, char **reterr) {
         unsigned keep = history_common(present, next);
         _cleanup_json_ json_t *request = NULL;
 
@@ -69,6 +69,8 @@ int host_write_history(HostClient *h, const char *job, const History *present, c
                 .keep = keep,
                 .lines = history_lines(next, keep),
                 .quiet = quiet,
+                .judged = true,
+                .verdict = verdict_to_string(verdict),
         });
         if (host_call_add(request, &(HostCall){ .job = job }) < 0)
                 return -ENOMEM;

@@ -13,7 +13,7 @@ int host_read_history(HostClient *h, const History *known, HistoryStatus *ret_st
 
 /* Gives `next` to a host whose history is `present`. `job` is the one that has locked the host, or NULL. With `quiet`
  * the host does not begin to look after its new entries. */
-int host_write_history(HostClient *h, const char *job, const History *present, const History *next, bool quiet,
-                       char **reterr) _must_check_;
+int host_write_history(HostClient *h, const char *job, const History *present, const History *next,
+                       OrderVerdict verdict, bool quiet, char **reterr) _must_check_;
 
 int host_note_history(HostClient *h, const NoteHistoryRequest *request, char **reterr) _must_check_;

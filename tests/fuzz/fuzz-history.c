@@ -23,5 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         MUST(entry_begin(&next, &h, &(HistoryState){}) >= 0 && entry_end(&next, &h) >= 0);
         MUST(history_append(&h, &next, NULL) >= 0);
         MUST(history_compare(&h, &copy, &kinship) >= 0 && kinship == KIN_AHEAD);
+        MUST(history_is_from_within(&copy, &h, NULL, NULL));
+        (void) history_is_from_within(&h, &(History){}, NULL, NULL);
         return 0;
 }

@@ -15,6 +15,7 @@ if get_option('fuzz')
     'endpoints' : [[], disk, []],
     'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer']],
     'history' : [[], disk, []],
+    'wal-head' : [[], disk, []],
     'etcd-log' : [[], etcd, []],
     'installer-output' : [[], disk, []],
     'job' : [['../../src/dhetcdd/job.c'], kinds, []],

@@ -74,6 +74,7 @@ else
     'txn-log' : [[], txn],
     'unit-run' : [[], [systemd, dependency('threads')]],
     'unpacked' : [[], disk],
+    'wal-head' : [[], disk],
   }
   foreach name, parts : unit_tests
     test(name,

@@ -12,7 +12,8 @@ static char *const addresses[] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };
 /* A word is an entry: the digit of its job, a letter for each of three hosts, and flags.
  *
  * Hosts: m member, l leaves, - no part; as a capital, the host is lost.
- * Flags: f founds, o open, b back, i imported, x of another installation, ! abandons, a digit ends that job.
+ * Flags: f founds, o open, b back, i imported, x of another installation, a adopts, h has heard of the first host,
+ * ! abandons, a digit ends that job.
  * After !, each + is an entry that the abandoned side was seen to have; without any, all are given up. */
 static void append(History *h, const char *word) {
         char job[] = "0000000?", ended[] = "0000000?";
@@ -20,7 +21,7 @@ static void append(History *h, const char *word) {
         char *const ends[] = { ended, NULL };
         _cleanup_(history_entry_done) HistoryEntry e = {
                 .job = job,
-                .kind = "kind",
+                .kind = strchr(flags, 'a') ? ENTRY_ADOPTION : "kind",
                 .host = addresses[0],
                 .outcome = "succeeded",
                 .founds = strchr(flags, 'f'),
@@ -42,13 +43,19 @@ static void append(History *h, const char *word) {
                 if (word[i + 1] != '-')
                         hosts[n++] = (RosterHost){ .address = addresses[i],
                                                    .number = member,
+                                                   .member_id = 0xa1 + i,
                                                    .member = member,
                                                    .leaves = !member,
                                                    .lost = strchr("ML", word[i + 1]) };
         }
 
         assert_int_equal(entry_begin(&e, h, &(HistoryState){}), 0);
-        assert_int_equal(entry_take_roster(&e, &(RosterRecord){ .hosts = hosts, .n_hosts = n }, false), 0);
+        assert_int_equal(entry_take_roster(&e,
+                                           &(RosterRecord){ .examined_cluster_id = 0xc1, .hosts = hosts, .n_hosts = n },
+                                           false),
+                         0);
+        if (strchr(flags, 'h'))
+                e.hosts[0].missed = 0;
         FOREACH_ITEM (host, &e, hosts)
                 if (host->left_by && strchr(flags, '!')) {
                         size_t seen = strspn(strchr(flags, '!') + 1, "+");
@@ -85,7 +92,8 @@ static void test_compare(void **state) {
                 { "2Lmm 3Lmm!", "1mLLf", KIN_AHEAD },
                 { "2Lmm!+", "1mmmi 3mLLfi", KIN_AHEAD },
                 { "2Lmm!+", "1mLLf", KIN_AHEAD },
-                { "2Lmm!+", "1mLLf 3m--", KIN_SPLIT }, /* the abandoned side has gone on */
+                { "2Lmm!+", "1mLLf 3m--", KIN_SPLIT },       /* the abandoned side has gone on */
+                { "2Lmm!+ 4-mmh", "1mLLf 3m--", KIN_SPLIT }, /* also after it was heard of */
                 { "2Lmm!+ 4Lmm!++", "1mLLf 3m--", KIN_AHEAD },
                 { "1mmm 2mLLf 3mLL!+", "1mmm 4Lmm!++", KIN_SPLIT }, /* each has abandoned the other */
                 { "1mmm 2mLLf 3mLL!+ 5mLL!++", "1mmm 4Lmm!++", KIN_AHEAD },
@@ -147,6 +155,51 @@ static void test_missed_although_heard_of(void **state) {
 
         assert_int_equal(history_missed_by(&h, entry_find_host(&h.last, addresses[2])), 2);
         assert_int_equal(history_missed_by(&h, entry_find_host(&h.last, addresses[1])), 0);
+}
+
+static void test_orders_name_members(void **state) {
+        _cleanup_(history_done) History h = make("1mmm 2mL-f"), adopted = make("1mmm 2m--fa");
+        const EntryHost *named = entry_find_host(&h.last, addresses[1]);
+
+        assert_true(identity_matches(&named->identity, &(MemberIdentity){ 0xc1, 0xa2 }));
+        assert_false(identity_matches(&named->identity, &(MemberIdentity){ 0xc1, 0xb2 }));
+        assert_false(identity_matches(&named->identity, &(MemberIdentity){ 0xc2, 0xa2 }));
+
+        /* The job's plan did not have this member. */
+        assert_false(
+                identity_matches(&entry_find_host(&h.last, addresses[2])->identity, &(MemberIdentity){ 0xc1, 0xa3 }));
+        assert_false(identity_matches(&(MemberIdentity){}, &(MemberIdentity){}));
+
+        FOREACH_ITEM (host, &adopted.last, hosts)
+                assert_true(!host->left_out && host->missed == 0 && host->identity.cluster_id == 0);
+}
+
+/* The histories are offered to the second host. */
+static void test_from_within(void **state) {
+        static const struct {
+                const char *offer, *own;
+                char *configured;
+                bool within;
+        } table[] = {
+                { "1mm- 2mL-f", "1mm-", NULL, true },
+                { "1mm- 2mL-f 3m-m 4l-m", "1mm-", NULL, true }, /* each change has kept a member */
+                { "1mm- 2--mfa", "1mm-", NULL, false },         /* a copy */
+                { "1mm- 2-Lmf 3--m", "1mm-", NULL, false },     /* a copy that was rescued */
+                { "1mm- 2-Lmf", "1mm-", "10.0.0.3", true },     /* a member that was added by hand */
+                { "1mL-f", "", "10.0.0.1", true },
+                { "1-Lmf", "", "10.0.0.1", false },
+                { "1mm-", "2-m-", NULL, false }, /* the address was reused */
+                { "1mm-", "2Lm-f", NULL, true }, /* the other side of a split */
+                { "1mL-f", "2Lmm", NULL, true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(history_done) History offer = make(table[i].offer), own = make(table[i].own);
+                char *const configured[] = { table[i].configured, NULL };
+
+                if (history_is_from_within(&offer, &own, addresses[1], configured) != table[i].within)
+                        fail_msg("\"%s\" offered to \"%s\"", table[i].offer, table[i].own);
+        }
 }
 
 static void test_fate(void **state) {
@@ -243,6 +296,8 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_compare),
                 cmocka_unit_test(test_state),
+                cmocka_unit_test(test_orders_name_members),
+                cmocka_unit_test(test_from_within),
                 cmocka_unit_test(test_fate),
                 cmocka_unit_test(test_any_damage),
                 cmocka_unit_test(test_format_2),

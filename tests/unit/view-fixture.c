@@ -191,6 +191,8 @@ void fixture_view(json_t *description, View *ret) {
                 ret->sides[ret->n_sides++] = (ViewSide){ .revision = 7, .keys = -1 };
                 assert_int_equal(strv_append(&ret->sides[0].members, json_get_string(description, "side")), 0);
         }
+        if (json_get_string(description, "awaited"))
+                assert_int_equal(strv_append(&ret->awaited_running, json_get_string(description, "awaited")), 0);
         if (json_get_string(description, "stranger"))
                 c->strangers[c->n_strangers++] =
                         (ViewStranger){ strdup(json_get_string(description, "stranger")), 0xc2, 0xb1 };

@@ -10,6 +10,7 @@
 #include "basic/fs.h"
 #include "disk/history/compare.h"
 #include "disk/lock-file.h"
+#include "protocol/deadlines.h"
 
 #define PAGE_SIZE_MAX (1024U * 1024U)
 
@@ -17,6 +18,21 @@ typedef struct Own {
         History history;
         HistoryStatus status;
 } Own;
+
+/* The verdict on this host's order is about the cluster as it is now, so it is never stored. */
+static struct {
+        const char *name;
+        uint64_t until;
+} verdict;
+
+static const char *present_verdict(void) {
+        return now_boot() < verdict.until ? verdict.name : NULL;
+}
+
+static void set_verdict(const char *name) {
+        verdict.name = verdict_to_string(verdict_from_string(name));
+        verdict.until = now_boot() + VERDICT_LIFETIME;
+}
 
 static void own_done(Own *own) {
         history_done(&own->history);
@@ -101,6 +117,8 @@ int host_do_read_history(HostOperation *op) {
                         return -ENOMEM;
         }
 
+        own.status.heeds_verdicts = true;
+        own.status.verdict = present_verdict();
         op->answer = history_status_write(&own.status);
         return op->answer ? 0 : -ENOMEM;
 }
@@ -150,6 +168,8 @@ static int accept_from_others(HostOperation *op, Own *own, const History *next, 
 
         if (kinship != KIN_AHEAD)
                 return host_operation_refuse(op, "these entries do not continue this host's history");
+        if (!op->request.write_history.judged && common > 0 && !history_is_from_within(next, &own->history, NULL, NULL))
+                return host_operation_refuse(op, "these entries are those of a copy of this host's cluster");
 
         if ((self && self->missed > common) || has_ended_long_ago(next, common, lock->job)) {
                 if (state->behind == 0 || state->behind > common)
@@ -158,8 +178,6 @@ static int accept_from_others(HostOperation *op, Own *own, const History *next, 
                 state->failure = NULL;
         } else if (lock->job && state->behind == 0)
                 return refuse_as_busy(op, "a job has locked it");
-        else if (!(self && self->member) && state->behind == 0)
-                state->behind = common + 1; /* a former member's clients follow the cluster */
         return 0;
 }
 
@@ -186,8 +204,8 @@ int host_do_write_history(HostOperation *op) {
         _cleanup_(host_lock_done) HostLock lock = {};
         _cleanup_(history_done) History next = {};
         _cleanup_(own_done) Own own = {};
-        const EntryHost *self;
         HistoryState *state = &own.status.state;
+        bool had_work;
         int r;
 
         r = read_undamaged(op, &own);
@@ -205,6 +223,7 @@ int host_do_write_history(HostOperation *op) {
         if (r < 0)
                 return r;
 
+        had_work = has_work(&own.history.last, state);
         if (lock.job && streq(lock.job, op->job)) {
                 r = host_lock_check(op);
                 if (streq(next.last.job, op->job) && !next.last.back)
@@ -220,6 +239,8 @@ int host_do_write_history(HostOperation *op) {
                         return r;
 
                 state->heard = NULL; /* the numbers were those of other entries */
+                if (next.n == 0)
+                        *state = (HistoryState){};
         }
 
         /* The state comes first: a host that has the entries must know that it has to catch up with them. */
@@ -228,8 +249,7 @@ int host_do_write_history(HostOperation *op) {
                 return r;
 
         HOST_FAILPOINT(op, "noted");
-        self = entry_own_host(&next.last);
-        if (has_work(&next.last, state) || !(self && self->member))
+        if (has_work(&next.last, state))
                 (void) unlink(HISTORY_IN_LINE);
         r = history_save(HISTORY_PATH, &next, &op->why);
         if (r < 0)
@@ -237,7 +257,8 @@ int host_do_write_history(HostOperation *op) {
 
         HOST_FAILPOINT(op, "written");
 
-        if (has_work(&next.last, state) && !op->request.write_history.quiet)
+        set_verdict(op->request.write_history.verdict);
+        if ((had_work || has_work(&next.last, state)) && !op->request.write_history.quiet)
                 history_wake(sd_bus_message_get_bus(op->callers[0]));
         return 0;
 }
@@ -268,6 +289,8 @@ static int take_rivals(HostOperation *op, HistoryState *state) {
                 call_doctor(op);
         state->rivals = rivals;
         state->rivals_last = *rivals ? entry_later(op->request.note_history.rivals_last, state->rivals_last) : NULL;
+        if (!*rivals || op->request.note_history.rivals_cluster_id != 0)
+                state->rivals_cluster_id = op->request.note_history.rivals_cluster_id;
         return 0;
 }
 
@@ -299,6 +322,7 @@ int host_do_note_history(HostOperation *op) {
         if (q->caught_up) {
                 state->behind = 0;
                 state->stale_lock = state->failure = NULL;
+                set_verdict(NULL);
         }
 
         after = history_state_write(state);
@@ -306,6 +330,13 @@ int host_do_note_history(HostOperation *op) {
                 r = history_state_save(HISTORY_STATE_PATH, state, &op->why);
                 if (r < 0)
                         return r;
+        }
+
+        /* The unit may be in a long pause, which the verdict would not outlast. */
+        if (q->verdict && state->behind > 0 && !present_verdict()) {
+                set_verdict(q->verdict);
+                if (!q->quiet)
+                        history_wake(sd_bus_message_get_bus(op->callers[0]));
         }
 
         if (q->in_line && state->behind == 0)

@@ -55,7 +55,8 @@ static bool is_of_own_cluster(const History *other, unsigned common, const Histo
         FOREACH_ITEM (host, e, hosts) {
                 const EntryHost *there = entry_find_host(&other->last, host->address);
 
-                if (host->member && host->missed == 0 && there && there->abandoned && there->missed > common)
+                if (host->member && host->missed == 0 && there && there->abandoned &&
+                    history_missed_by(other, there) > common)
                         return true;
         }
         return e->founds;
@@ -140,4 +141,49 @@ int history_compare(const History *a, const History *b, Kinship *ret) {
         else
                 return compare_forks(a, b, common, ret);
         return 0;
+}
+
+static bool share_member(const HistoryEntry *a, const HistoryEntry *b) {
+        FOREACH_ITEM (host, a, hosts)
+                if (host->member && entry_has_member(b, host->address))
+                        return true;
+        return false;
+}
+
+/* Without a common entry, the former members of the own history may be those who have gone on. */
+static bool has_known_member(const HistoryEntry *e, const History *own, unsigned common, const char *address,
+                             char *const *configured) {
+        FOREACH_ITEM (host, e, hosts) {
+                const EntryHost *known = entry_find_host(&own->last, host->address);
+
+                if (!host->member || streq(host->address, address))
+                        continue;
+                if (strv_contains(configured, host->address) || (known && (known->member || common == 0)))
+                        return true;
+        }
+        return false;
+}
+
+bool history_is_from_within(const History *offer, const History *own, const char *address, char *const *configured) {
+        unsigned common = history_common(offer, own), n = offer->n;
+
+        while (n > common) {
+                _cleanup_(history_entry_done) HistoryEntry e = {}, before = {};
+
+                if (history_get(offer, n, &e) < 0)
+                        return false;
+                if (has_known_member(&e, own, common, address, configured))
+                        return true;
+
+                /* The entries since the last change of the members have the same ones. */
+                if (!e.changed || e.changed->number <= common)
+                        return common > 0;
+                if (e.changed->number == 1 || e.changed->number > n)
+                        return false;
+
+                n = e.changed->number - 1;
+                if (history_get(offer, n, &before) < 0 || !share_member(&e, &before))
+                        return false;
+        }
+        return true;
 }

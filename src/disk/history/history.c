@@ -198,7 +198,7 @@ unsigned history_missed_by(const History *h, const EntryHost *host) {
         _cleanup_(history_entry_done) HistoryEntry entry = {};
         unsigned first;
 
-        if (host->missed > 0 || !host->left_out || !host->left_by)
+        if (host->missed > 0 || !host->left_by)
                 return host->missed;
         if (history_find_job(h, host->left_by, 0, &entry) <= 0)
                 return 0;

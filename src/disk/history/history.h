@@ -57,7 +57,7 @@ unsigned history_common(const History *a, const History *b);
 int history_find_job(const History *h, const char *job, unsigned skip, HistoryEntry *ret) _must_check_;
 
 /* Returns the number of the last entry that a host of the last entry must catch up with if it lacks it, or 0. A host
- * that was left out may lack that entry although it was heard of: its machine may be reverted to a snapshot. */
+ * that has left may lack that entry although it was heard of: its machine may be reverted to a snapshot. */
 unsigned history_missed_by(const History *h, const EntryHost *host);
 
 /* Reads this host's history and state. A history that cannot be read is left empty, and the status says why. */

@@ -49,6 +49,7 @@ void entry_set_member(EntryHost *host) {
         host->member = true;
         host->left_by = host->seen = NULL;
         host->left_out = host->abandoned = false;
+        host->identity.cluster_id = 0;
 }
 
 void entry_set_left(const HistoryEntry *e, EntryHost *host, bool left_out) {
@@ -65,11 +66,17 @@ static void describe_node(EntryHost *host, const RosterHost *from) {
         host->client_url = from->client_url ?: host->client_url;
 }
 
-static void take_host(const HistoryEntry *e, EntryHost *host, const RosterHost *from, bool removed) {
+static bool is_other_member(const EntryHost *host, const RosterHost *from) {
+        return from->member_id != 0 && host->identity.member_id != 0 && from->member_id != host->identity.member_id;
+}
+
+static void take_host(const HistoryEntry *e, EntryHost *host, const RosterHost *from, uint64_t cluster_id,
+                      bool removed) {
         bool leaves = from->leaves && (!e->back || removed);
 
         /* A former member that is among those to be left out was added again by hand. */
-        if (leaves && e->founds && host->left_by && host->missed == 0 && !streq(host->left_by, e->job))
+        if (leaves && e->founds && host->left_by && !streq(host->left_by, e->job) &&
+            (host->missed == 0 || is_other_member(host, from)))
                 entry_set_member(host);
 
         /* A host that had left before misses nothing new, and is a member again only by taking part in a job. */
@@ -77,6 +84,7 @@ static void take_host(const HistoryEntry *e, EntryHost *host, const RosterHost *
                 return;
 
         host->missed = from->lost ? e->number : 0;
+        host->identity = (MemberIdentity){ .cluster_id = leaves ? cluster_id : 0, .member_id = from->member_id };
         describe_node(host, from);
         if (leaves)
                 entry_set_left(e, host, e->founds);
@@ -112,7 +120,7 @@ int entry_take_roster(HistoryEntry *e, const RosterRecord *roster, bool removed)
                         host = entry_add_host(e, from->address);
                         if (!host)
                                 return -E2BIG;
-                        take_host(e, host, from, removed);
+                        take_host(e, host, from, roster->examined_cluster_id, removed);
                 }
 
         if (e->founds) {
@@ -121,12 +129,15 @@ int entry_take_roster(HistoryEntry *e, const RosterRecord *roster, bool removed)
                         return -ENOMEM;
         }
 
+        /* No plan has named these members, so they get no order. A restore's are awaited, to report their return. */
         FOREACH_ITEM (host, e, hosts) {
+                bool left_out = e->founds && !streq(e->kind, ENTRY_ADOPTION);
+
                 if (!host->member || e->back || roster_has(roster, host->address))
                         continue;
-                entry_set_left(e, host, e->founds);
-                if (e->founds)
-                        host->missed = e->number;
+                entry_set_left(e, host, left_out);
+                host->identity = (MemberIdentity){};
+                host->missed = left_out ? e->number : 0;
         }
         return 0;
 }

@@ -11,6 +11,8 @@
 #include "engine/roster-file.h"
 #include "engine/steps/nodes.h"
 #include "engine/steps/steps.h"
+#include "protocol/method-files.h"
+#include "tell.h"
 
 #define STEP_CATCH_UP "left-out" /* names the calls */
 
@@ -25,6 +27,10 @@ typedef struct CatchUp {
 
 static void catch_up_done(CatchUp *c) {
         host_facts_done(&c->facts);
+}
+
+static bool is_to_stop(const CatchUp *c) {
+        return c->self->left_by && c->peer->verdict == ORDER_DUE;
 }
 
 /* The calls are made in the name of a job that has ended, with the host's copy of its plan where there is one. */
@@ -74,8 +80,17 @@ static int try_to_finish(Work *w, void *host, char **reterr) {
         return host_converge_forward(w, host, reterr);
 }
 
+static void tell_of_finish(const CatchUp *c, const Work *w, const HistoryEntry *entry) {
+        _cleanup_free_ char *undo = NULL;
+
+        if (job_adds_members(w->request->kind) && !w->request->kind->removes && !entry->ends && entry->host &&
+            entry->number == c->history->n)
+                undo = format("To undo the job, run on %s: dhetcd rollback %s", entry->host, w->job);
+        tell_of_job_end(c->history, w->job, c->self->address, "completed its part of", undo);
+}
+
 /* The host is unlocked even if its member does not start, or no job could remove or replace that member. */
-static int finish_job(CatchUp *c, Work *w, Host *h, char **reterr) {
+static int finish_job(CatchUp *c, Work *w, Host *h, const HistoryEntry *entry, char **reterr) {
         const EntryMark *changed = c->history->last.changed;
         int finished, r;
 
@@ -96,8 +111,44 @@ static int finish_job(CatchUp *c, Work *w, Host *h, char **reterr) {
         if (r < 0)
                 return r;
 
+        if (finished >= 0)
+                tell_of_finish(c, w, entry);
         c->configured = changed && streq(changed->job, w->job);
         return finished;
+}
+
+static int drop_lock(const CatchUp *c, Work *w, Host *h, const char *outcome, char **reterr) {
+        int r;
+
+        r = host_unlock(h->client, w->job, outcome, CALL_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        tell_of_job_end(c->history, w->job, c->self->address, "dropped the lock of", NULL);
+        return 0;
+}
+
+static int undo_job(const CatchUp *c, Work *w, Host *h, char **reterr) {
+        int r;
+
+        r = host_converge(w, h, /* forward= */ false, reterr);
+        if (r < 0)
+                return r;
+
+        tell_of_job_end(c->history, w->job, c->self->address, "rolled back its part of", NULL);
+        return 0;
+}
+
+/* A person may have made a member of the node while it still had the lock of an addition that was rolled back. */
+static bool has_joined_by_hand(const CatchUp *c) {
+        _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+
+        if (c->self->member || c->facts.identity.member_id == 0)
+                return false;
+
+        list = exchange_ask_members(c->exchange, &c->history->last);
+        return list && list->cluster_id == c->facts.identity.cluster_id &&
+               etcd_members_find_id(list, c->facts.identity.member_id);
 }
 
 static int end_locking_job(CatchUp *c, char **reterr) {
@@ -121,7 +172,7 @@ static int end_locking_job(CatchUp *c, char **reterr) {
 
         if (is_own && entry.number == c->history->n && (entry.open || !missed))
                 return fail(reterr, -EBUSY, "job %s is still at work", job);
-        if (!is_own && c->self->left_by)
+        if (is_to_stop(c) && !(is_own && entry.back))
                 return 0; /* an undo might start its etcd; the lock is taken over instead */
 
         (void) host_plan_find(job, &plan);
@@ -133,23 +184,24 @@ static int end_locking_job(CatchUp *c, char **reterr) {
         if (r < 0)
                 return r;
 
+        /* A former member without an order keeps everything as it is, since a person may have set it up again. */
+        if ((c->self->left_by && !is_to_stop(c) && !(is_own && entry.back)) || has_joined_by_hand(c))
+                return drop_lock(c, w, h, NULL, reterr);
+
         /* A job without an entry has ended on the other hosts without any change. One of this host is fenced from now
          * on, and cannot undo its own changes. */
         if (!entry.id && !(c->peer->own && address_is_local(c->facts.lock.coordinator) > 0))
-                return host_unlock(h->client, job, NULL, CALL_TIMEOUT, reterr);
+                return drop_lock(c, w, h, NULL, reterr);
         if (!is_own || entry.back)
-                return host_converge(w, h, /* forward= */ false, reterr);
-        if (c->self->left_by)
-                return 0;
+                return undo_job(c, w, h, reterr);
         if (plan.plan.hosts && !records.outcome && (missed || entry.open))
-                return finish_job(c, w, h, reterr);
+                return finish_job(c, w, h, &entry, reterr);
 
         /* A machine that was reverted to the middle of a restore may have the old data, so its start stays blocked. */
-        return host_unlock(h->client, job, records.outcome || !c->facts.unit.blocked ? "succeeded" : NULL, CALL_TIMEOUT,
-                           reterr);
+        return drop_lock(c, w, h, records.outcome || !c->facts.unit.blocked ? "succeeded" : NULL, reterr);
 }
 
-/* ---- the last state ---- */
+/* ---- an order ---- */
 
 /* Finds the entry in which each member's certificates have last changed. */
 static int add_certificates(const History *history, Work *w) {
@@ -219,15 +271,12 @@ static json_t *config_values(const CatchUp *c, Work *w) {
         return json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
 }
 
-static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+static int configure_host(const CatchUp *c, Work *w, Host *h, const char *step, char **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *values = config_values(c, w);
-        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. So has an
-         * old release, which may do only a part of it. */
-        _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u%s", c->history->n, c->peer->old ? "-old" : "");
         int r;
 
-        if (!values || !step)
+        if (!values)
                 return -ENOMEM;
         r = add_certificates(c->history, w);
         if (r < 0)
@@ -246,31 +295,59 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         return host_configure(h->client, w->job, step, &request, CALL_TIMEOUT, reterr);
 }
 
-static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+static int stop_member(Work *w, Host *h, char **reterr) {
         int r;
 
-        if (c->self->left_by && history_missed_by(c->history, c->self) >= c->peer->status.state.behind) {
-                /* A retry may come days after the judgment. */
-                if (c->peer->status.state.failure && !c->self->abandoned &&
-                    peer_is_listed_by_etcd(c->exchange, c->peer))
-                        return 0;
+        r = member_retire(w, h, reterr);
+        if (r < 0)
+                return r;
 
-                r = member_retire(w, h, reterr);
+        FAILPOINT("history", "catch-up", "stopped");
+
+        /* An earlier job may have blocked the start. 1.0.0 knows no block. */
+        r = host_restore(h->client, w->job, STEP_CATCH_UP, &(RestoreRequest){ .action = "unblock" },
+                         w->config->step_timeout_usec, reterr);
+        return r == -ENOPKG ? 0 : r;
+}
+
+/* The change is told before the host is unlocked, so that a crash can repeat the message, but cannot lose it. */
+static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. So has an
+         * old release, which may do only a part of it. */
+        _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u%s", c->history->n, c->peer->old ? "-old" : "");
+        _cleanup_free_ char *snapshot = format("%s/%s/" SNAPSHOTS_FOLDER "/%s", DHETCD_HOST_DIR, w->job, step ?: "");
+        _cleanup_(host_facts_done) HostFacts after = {};
+        int configured, r;
+
+        if (!step || !snapshot)
+                return -ENOMEM;
+
+        if (!is_to_stop(c)) {
+                r = configure_host(c, w, h, step, reterr);
                 if (r < 0)
                         return r;
 
-                FAILPOINT("history", "catch-up", "stopped");
-
-                /* An earlier job may have blocked the start. 1.0.0 knows no block. */
-                r = host_restore(h->client, w->job, STEP_CATCH_UP, &(RestoreRequest){ .action = "unblock" },
-                                 w->config->step_timeout_usec, reterr);
-                if (r < 0 && r != -ENOPKG)
-                        return r;
+                tell_of_update(c->history, w->job, h->address, snapshot);
+                return 0;
         }
-        return configure_host(c, w, h, reterr);
+
+        r = stop_member(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        configured = configure_host(c, w, h, step, reterr);
+        if (configured == -ECANCELED || (c->peer->status.state.failure && c->facts.identity.cluster_id == 0))
+                return configured; /* only the files had failed, and the stop was told then */
+
+        r = host_describe(h->client, CALL_TIMEOUT, &after, configured < 0 ? NULL : reterr);
+        if (r < 0)
+                return r;
+
+        tell_of_stop(c->history, c->self, &after, snapshot);
+        return configured;
 }
 
-static int apply_last_state(CatchUp *c, const char *job, char **reterr) {
+static int carry_out_order(CatchUp *c, const char *job, char **reterr) {
         _cleanup_(recall_answer_done) RecallAnswer records = {};
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         _cleanup_(work_freep) Work *w = NULL;
@@ -315,17 +392,11 @@ static int apply_last_state(CatchUp *c, const char *job, char **reterr) {
         return changed;
 }
 
-/* Returns the job in whose name the host gets the last state, or NULL if it has that state. */
-static const char *job_to_apply(const CatchUp *c) {
-        const EntryMark *changed = c->history->last.changed;
-
-        if (c->self->left_by)
-                return c->self->left_by;
-        if (!c->self->member)
-                return changed && c->facts.has_config && c->peer->own ? changed->job : NULL;
-        if (c->configured || !changed || changed->number < c->peer->status.state.behind)
+/* Returns the job whose order the host has yet to carry out, or NULL. */
+static const char *ordering_job(const CatchUp *c) {
+        if (c->peer->verdict == ORDER_NONE || verdict_ends_order(c->peer->verdict) || c->configured)
                 return NULL;
-        return changed->job;
+        return c->self->left_by ?: c->history->last.changed->job;
 }
 
 /* A host of an old release has not noted which job had locked it, so only a job that the history knows counts. */
@@ -336,6 +407,10 @@ static bool has_stale_lock(const CatchUp *c) {
                 return false;
         if (c->peer->old)
                 return c->self->left_by || history_find_job(c->history, c->facts.lock.job, 0, &entry) > 0;
+
+        /* An order that was interrupted has left its own lock. */
+        if (verdict_ends_order(c->peer->verdict) && streq(c->facts.lock.job, c->self->left_by))
+                return true;
         return streq(c->facts.lock.job, c->peer->status.state.stale_lock);
 }
 
@@ -344,6 +419,11 @@ int peer_catch_up(Exchange *x, const Peer *p, char **reterr) {
         const EntryHost unnamed = { .address = p->address };
         int r;
 
+        if (p->own && address_is_local(p->address) <= 0)
+                return fail(reterr, -EBUSY, "this host does not have the address %s", p->address);
+        if (p->expelled && !verdict_to_string(p->verdict) && !verdict_ends_order(p->verdict))
+                return fail(reterr, -EBUSY, "the order is not confirmed");
+
         c.self = peer_in_entry(p, &c.history->last) ?: &unnamed;
         r = host_describe(p->client, CALL_TIMEOUT, &c.facts, reterr);
         if (r < 0)
@@ -351,16 +431,23 @@ int peer_catch_up(Exchange *x, const Peer *p, char **reterr) {
 
         FAILPOINT("history", "catch-up", "begin");
 
-        if (has_stale_lock(&c) && !(streq(c.facts.lock.job, c.self->left_by) && !c.history->last.back)) {
+        if (has_stale_lock(&c) &&
+            !(is_to_stop(&c) && streq(c.facts.lock.job, c.self->left_by) && !c.history->last.back)) {
                 r = end_locking_job(&c, reterr);
                 if (r < 0)
                         return r;
 
-        } else if (c.facts.lock.job && !streq(c.facts.lock.job, job_to_apply(&c)))
+        } else if (c.facts.lock.job && !streq(c.facts.lock.job, ordering_job(&c)))
                 return fail(reterr, -EBUSY, "job %s is still at work", c.facts.lock.job);
 
-        if (job_to_apply(&c)) {
-                r = apply_last_state(&c, job_to_apply(&c), reterr);
+        if (p->verdict == ORDER_UNPROVEN)
+                tell_of_unproven_order(c.history, c.self);
+
+        if (ordering_job(&c)) {
+                if (p->verdict != ORDER_DUE)
+                        return fail(reterr, -EBUSY, "the order is not confirmed");
+
+                r = carry_out_order(&c, ordering_job(&c), reterr);
                 if (r < 0)
                         return r;
         }

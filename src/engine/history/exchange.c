@@ -24,7 +24,7 @@ static void give_history(Peer *p, bool quiet) {
         if (peer_goal(p) == &p->history)
                 return;
 
-        r = host_write_history(p->client, NULL, &p->history, peer_goal(p), quiet && p->own, &p->why);
+        r = host_write_history(p->client, NULL, &p->history, peer_goal(p), p->verdict, quiet && p->own, &p->why);
         if (r < 0 && r != -EBUSY)
                 p->error = r;
         else
@@ -41,7 +41,7 @@ static int list_rivals(Exchange *x, const Peer *p, char ***ret) {
                 const Peer *other = exchange_find(x, *address);
 
                 if ((other && peer_answers(other)) || host_is_abandoned_at(host, p->status.state.rivals_last) ||
-                    (p->expelled && !p->held))
+                    (p->expelled && verdict_to_string(p->verdict)))
                         continue;
                 if (strv_append(ret, *address) < 0)
                         return -ENOMEM;
@@ -58,12 +58,19 @@ const char *peer_rivals_last(const Exchange *x, const Peer *p) {
         return last;
 }
 
+static uint64_t rivals_cluster_id(const Exchange *x, const Peer *p) {
+        FOREACH_PEER (other, x)
+                if (peers_are_rivals(p, other) && other->facts.identity.cluster_id != 0)
+                        return other->facts.identity.cluster_id;
+        return 0;
+}
+
 /* A member that has the same history has not gone on as a cluster of its own. */
 static int list_still_unmet(Exchange *x, const Peer *p, char ***ret) {
         STRV_FOREACH (address, p->status.state.served_without) {
                 const Peer *other = exchange_find(x, *address);
 
-                if (other && peer_answers(other) && !p->held &&
+                if (other && peer_answers(other) && !peer_is_held(p) &&
                     (other->old || streq(other->status.last, p->status.last)))
                         continue;
                 if (strv_append(ret, *address) < 0)
@@ -91,11 +98,14 @@ static int tell_of_others(Exchange *x, Peer *p, bool quiet) {
                 .expect = p->status.last,
                 .rivals = rivals,
                 .rivals_last = peer_rivals_last(x, p),
+                .rivals_cluster_id = rivals_cluster_id(x, p),
+                .verdict = state->behind > 0 && !p->status.verdict ? verdict_to_string(p->verdict) : NULL,
+                .quiet = quiet && p->own,
                 .served_without = strv_length(unmet) < strv_length(state->served_without) ? unmet : NULL,
                 .wake = state->behind > 0 && !state->failure && !(quiet && p->own),
         };
 
-        if (!*rivals && strv_length(state->rivals) == 0 && !note.served_without && !note.wake)
+        if (!*rivals && strv_length(state->rivals) == 0 && !note.served_without && !note.wake && !note.verdict)
                 return 0;
         if (host_note_history(p->client, &note, NULL) >= 0)
                 (void) refresh_status(p);
@@ -125,6 +135,8 @@ static bool is_catching_up(const Peer *p) {
 
         if (!peer_answers(p) || p->status.state.behind == 0 || p->status.state.failure)
                 return false;
+        if (peer_is_held(p) || (p->verdict == ORDER_WAITS && (p->expelled || !p->facts.lock.job)))
+                return false;
         return !last->open || !streq(last->job, p->status.state.stale_lock);
 }
 
@@ -152,6 +164,7 @@ int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, 
         if (r < 0)
                 return r;
 
+        x->job = w->job;
         r = exchange_ask(x, addresses, all);
         if (r < 0)
                 return r;

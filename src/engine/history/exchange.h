@@ -2,7 +2,8 @@
 #pragma once
 
 /* One exchange of histories, between this host and all that it can reach. Only some hosts may have an ssh key, so this
- * host also passes entries from one to another, and decides for all of them. tests/model/history.pml has the rules. */
+ * host also passes entries from one to another, and decides for all of them. history.pml and orders.pml in
+ * tests/model have the rules. */
 
 #include "disk/history/history.h"
 #include "engine/work.h"
@@ -19,21 +20,21 @@ struct Peer {
         bool old; /* its release keeps no history */
         HistoryStatus status;
         History history;
-        HostFacts facts;          /* only of this host, of old ones, and of those that have to stop */
+        HostFacts facts;          /* of other hosts only where the histories differ */
         uint64_t etcd_cluster_id; /* only after exchange_ask_etcd(); 0: unknown */
 
         /* What follows from all answers. */
-        const Peer *source; /* whose history continues its own; itself if none does */
-        bool expelled;      /* by that history it has to stop its etcd */
-        bool held;          /* but its side may be in use, so it does not get that history */
-        bool exempt;        /* but it belongs to another installation by now, or was added again by hand */
+        const Peer *source;   /* whose history continues its own; itself if none does */
+        bool expelled;        /* that history has news for it: it is no longer a member */
+        OrderVerdict verdict; /* on the order that this history has for it */
+        bool spared;          /* it does not get that history, although its order has ended */
 };
 
 typedef struct Exchange {
         Work *work;                  /* of its own, for the settings and an etcd client */
         Peer peers[ENTRY_HOSTS_MAX]; /* the first is this host */
         size_t n_peers;
-        char *const *seen_off; /* the hosts that this process has found unreachable just before */
+        const char *job; /* that runs the exchange, or NULL */
 } Exchange;
 
 #define FOREACH_PEER(p, x) for (__typeof__(*(x)->peers) *p = (x)->peers; p < (x)->peers + (x)->n_peers; p++)
@@ -51,44 +52,88 @@ int exchange_ask(Exchange *x, char *const *addresses, bool all) _must_check_;
 Peer *exchange_find(Exchange *x, const char *address);
 const EntryHost *peer_in_entry(const Peer *p, const HistoryEntry *e);
 
-/* Returns whether the peer's own history, or else its config.yaml, makes the address a member. */
+/* Returns the addresses in the peer's initial-cluster. Caller frees. */
+char **peer_configured_members(const Peer *p);
+
+/* Returns whether the peer's history is that of the cluster to which the peer belongs. That of a former member is not,
+ * and nor is that of a copy. */
+bool peer_follows_history(const Peer *p);
+
+/* Returns whether the peer's own history, or its config.yaml, makes the address a member. */
 bool peer_knows_member(const Peer *p, const char *address);
+
+/* Returns whether the host has missed an entry of this history, and no host that has the history has heard of it. */
+bool exchange_awaits(const Exchange *x, const History *h, const EntryHost *host);
 
 static inline bool peer_answers(const Peer *p) {
         return p->error == 0 && !p->status.damage;
 }
 
-/* Returns the history that the peer is to have. */
-static inline const History *peer_goal(const Peer *p) {
-        return p->held || p->exempt ? &p->history : &p->source->history;
+static inline bool peer_is_off(const Peer *p) {
+        return p->error == -EHOSTUNREACH || p->error == -ETIMEDOUT || p->error == -ECONNRESET;
 }
+
+static inline bool peer_is_held(const Peer *p) {
+        return p->verdict == ORDER_HELD;
+}
+
+/* Returns the history that the peer is to have. A former member keeps its own while its side may yet be chosen. */
+static inline const History *peer_goal(const Peer *p) {
+        if (p->spared || (p->expelled && !verdict_to_string(p->verdict)))
+                return &p->history;
+        return &p->source->history;
+}
+
+/* ---- member.c: what a peer's etcd says ---- */
+
+/* Returns a new etcd client, since a token of one cluster gets no answer from another; NULL on OOM. On a host without a
+ * root client it cannot log in. */
+EtcdClient *exchange_open_etcd(Exchange *x);
+
+/* Caller frees. */
+char *entry_host_client_url(const EntryHost *host);
+char *peer_client_url(const Peer *p);
+
+/* Returns the ID of the cluster for which the peer's member answers, or 0. */
+uint64_t peer_etcd_cluster(Exchange *x, const Peer *p);
+
+/* Returns 1 if the peer's member is a voter that knows a leader, 0 if not, and an error if it runs and does not say. */
+int peer_has_quorum(Exchange *x, const Peer *p);
+
+/* Returns whether the peer's member has served for less than RETURN_GRACE. */
+bool peer_has_just_returned(const Peer *p);
+
+/* Returns whether a person has stopped and disabled the peer's etcd. */
+bool peer_is_switched_off(const Peer *p);
+
+/* Returns whether a split with the side of the peer's source was reported. It lasts until a person ends it. */
+bool peer_was_reported(const Exchange *x, const Peer *p, const EntryHost *self);
+
+/* Returns whether anything shows that clients may have used the peer's side since its source went on without it. */
+bool peer_may_be_in_use(Exchange *x, const Peer *p, const EntryHost *self);
+
+/* ---- orders.c: nothing is changed ---- */
+
+/* Returns the member list of the cluster that the entry describes, or else of one that serves in its place. Returns
+ * NULL if none of the entry's members has a quorum. */
+EtcdMembers *exchange_ask_members(Exchange *x, const HistoryEntry *e);
+
+/* Fills in the verdict, once the peer has its source. */
+void peer_judge_order(Exchange *x, Peer *p);
 
 /* ---- sides.c: nothing is changed ---- */
 
 /* Fills in what follows from the answers. */
 int exchange_judge(Exchange *x) _must_check_;
 
+/* Returns whether the peer is a host of the installation that has this history. */
+bool peer_belongs_to(const Peer *p, const History *h);
+
 /* Finds a split that no history shows, as after a restore by hand. It is only shown, and ended by a person. */
 void exchange_ask_etcd(Exchange *x);
 
-/* Returns the ID of the cluster for which the peer's member answers, or 0. */
-uint64_t peer_etcd_cluster(Exchange *x, const Peer *p);
-
 /* Returns whether both are members, each of another side of a split. */
 bool peers_are_rivals(const Peer *a, const Peer *b);
-
-/* Returns whether the peer's member is a voter that knows a leader, or may be. */
-bool peer_has_quorum(Exchange *x, const Peer *p);
-
-/* Returns whether the peer's member has served for less than RETURN_GRACE. */
-bool peer_has_just_returned(const Exchange *x, const Peer *p);
-
-/* Returns a new etcd client, since a token of one cluster gets no answer from another; NULL on OOM. On a host without a
- * root client it can only read metrics. */
-EtcdClient *exchange_open_etcd(Exchange *x);
-
-/* Caller frees. */
-char *peer_client_url(const Peer *p);
 
 /* ---- exchange.c ---- */
 
@@ -100,4 +145,3 @@ int exchange_deliver(Exchange *x, bool quiet) _must_check_;
 
 /* A whole exchange for a job, which then waits until the hosts have caught up, or cannot. `ret` may be NULL. */
 int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, char **reterr) _must_check_;
-bool peer_is_listed_by_etcd(Exchange *x, const Peer *p); /* by a member of its source history */

@@ -60,6 +60,26 @@ static const char *cluster_id_of(const Work *w) {
         return streq(w->roster.cluster_id, "-") ? NULL : w->roster.cluster_id;
 }
 
+static bool was_member(const Host *h) {
+        return h->joins == 0 && (h->number > 0 || host_leaves(h));
+}
+
+bool entry_has_member_of(const HistoryEntry *e, const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (was_member(h) && entry_has_member(e, h->address))
+                        return true;
+        return false;
+}
+
+/* A host that was added by hand may have brought the history of a cluster that it had on its own. */
+static size_t count_named_members(const History *history, const Work *w) {
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                n += was_member(h) && entry_find_host(&history->last, h->address);
+        return n;
+}
+
 static int read_copies(Work *w, Copies *copies, char **reterr) {
         const History none = {}, *best = &none;
         int r;
@@ -83,11 +103,18 @@ static int read_copies(Work *w, Copies *copies, char **reterr) {
 
                 if (cluster_id_of(w) && !streq(offer->last.cluster_id, cluster_id_of(w)))
                         continue;
-                if (!w->roster.entry && !w->taken_over_from && h->joins > 0) /* a new node has no say */
+
+                /* A new node has no say, and a copy of a cluster begins its own history. */
+                if (!w->roster.entry && !w->taken_over_from && (h->joins > 0 || !entry_has_member_of(&offer->last, w)))
                         continue;
+
                 r = history_compare(offer, best, &kinship);
                 if (r < 0)
                         return r;
+
+                if (best->n > 0 && history_common(offer, best) == 0 &&
+                    (count_named_members(offer, w) == 1) != (count_named_members(best, w) == 1))
+                        kinship = count_named_members(best, w) == 1 ? KIN_AHEAD : KIN_BEHIND;
 
                 if (kinship == KIN_SPLIT && h->number > 0)
                         return fail(reterr, -EUCLEAN,
@@ -105,7 +132,8 @@ static int write_copy(Work *w, Host *h, void *userdata, char **reterr) {
 
         if (!copy->status.last)
                 return 0;
-        r = host_write_history(h->client, w->job, &copy->history, &copies->next, /* quiet= */ false, reterr);
+        r = host_write_history(h->client, w->job, &copy->history, &copies->next, ORDER_NONE, /* quiet= */ false,
+                               reterr);
         if (r < 0)
                 return r;
 
@@ -161,6 +189,7 @@ static int take_member_list(HistoryEntry *e, Work *w) {
                         .number = 1,
                         .peer_url = h->peer_url,
                         .client_url = h->client_url,
+                        .member_id = m->id,
                         .member = true,
                         .lost = known && known->missed > 0 && host_is_lost(h),
                 };
@@ -179,7 +208,7 @@ static int adopt_changes(Work *w, Copies *copies, char **reterr) {
         };
         int r;
 
-        /* A restore by hand has made a new cluster, beside which the old members can still form theirs. */
+        /* A restore by hand has made a new cluster. */
         e.founds = known_id && !streq(known_id, e.etcd_cluster_id);
         e.job = entry_short_digest(&e, w->job);
         if (!e.job)
@@ -192,9 +221,10 @@ static int adopt_changes(Work *w, Copies *copies, char **reterr) {
         if (r < 0)
                 return r;
 
-        FOREACH_HOST (h, w, HOSTS_NEW) /* the job has locked them */
-                if (e.founds && entry_find_host(&e, h->address))
-                        entry_find_host(&e, h->address)->missed = 0;
+        /* The cluster that gave the earlier orders is gone, and cannot confirm them. */
+        FOREACH_ITEM (host, &e, hosts)
+                if (e.founds && host->left_by)
+                        host->missed = 0;
 
         r = entry_end(&e, &copies->next);
         if (r < 0)
@@ -226,6 +256,12 @@ int history_join(Work *w, char **reterr) {
         r = read_copies(w, &copies, reterr);
         if (r < 0)
                 return r;
+
+        if (copies.next.n == 0 && entry_number(copies.own.last) > 0)
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "This host's history is that of another cluster. It is kept as " HISTORY_PATH
+                           ".%s, and this cluster begins its own",
+                           copies.own.last);
 
         if (copies.next.n > 0 && w->roster.examined && !w->request->ends_job) {
                 r = adopt_changes(w, &copies, reterr);
@@ -300,11 +336,16 @@ static int take_job_hosts(Work *w, bool removed, HistoryEntry *e) {
                 if (host_is_lost(h) && !misses && entry_find_host(e, h->address))
                         continue;
                 hosts[n] = host_to_record(h);
-                if (e->back && h->joins == 0 && (h->number > 0 || host_leaves(h)))
+                hosts[n].member_id = h->member_id ?: h->facts.identity.member_id;
+                if (e->back && was_member(h))
                         hosts[n].member = true;
                 hosts[n++].lost = misses;
         }
-        return entry_take_roster(e, &(RosterRecord){ .hosts = hosts, .n_hosts = n }, removed);
+
+        const RosterRecord roster = { .examined_cluster_id = w->roster.examined_cluster_id,
+                                      .hosts = hosts,
+                                      .n_hosts = n };
+        return entry_take_roster(e, &roster, removed);
 }
 
 /* The stuck job may have locked hosts that are none of this one's. */
@@ -478,7 +519,8 @@ int history_tell_decision(Work *w, Host *h, char **reterr) {
         if (r < 0 && r != -ENOPKG)
                 return r;
         if (r >= 0 && history_has_decision(w->job))
-                return host_write_history(h->client, w->job, &copy.history, &own, /* quiet= */ false, reterr);
+                return host_write_history(h->client, w->job, &copy.history, &own, ORDER_NONE, /* quiet= */ false,
+                                          reterr);
 
         if (!host_plan_find(w->job, &plan))
                 return fail(reterr, -ENOENT, "this host has no copy of the plan of job %s", w->job);

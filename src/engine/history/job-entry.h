@@ -22,3 +22,6 @@ int history_close(Work *w, bool back, char **reterr) _must_check_;
 
 /* Fills in which job it is, on which host, for whom, and when. */
 int entry_describe_job(const Work *w, const char *host, HistoryEntry *e, char **reterr) _must_check_;
+
+/* Returns whether the entry has one of the members that the job has found. If not, it is of another cluster. */
+bool entry_has_member_of(const HistoryEntry *e, const Work *w);

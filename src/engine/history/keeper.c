@@ -10,13 +10,14 @@
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "catch-up.h"
-#include "disk/outbox.h"
 #include "engine/gather.h"
 #include "remote/history-calls.h"
+#include "tell.h"
 
 typedef struct Round {
         char **watched; /* the hosts whose return must not wait for the timer */
         bool again;     /* something is under way */
+        bool urgent;    /* a member waits for a confirmation, and will soon count as in use */
         bool pending;   /* something is left for the timer */
 } Round;
 
@@ -33,47 +34,23 @@ static int watch(Round *round, const Peer *p) {
 
 /* ---- catching up ---- */
 
-static void notify_of_stop(const EntryHost *host) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_free_ char *text = NULL;
-
-        text = format("%s returned with the old cluster's data. Its etcd was stopped and disabled, and its data kept. "
-                      "Restart Deephaven's processes there; to make it a member again: dhetcd add --move-data-aside %s",
-                      host->address, host->address);
-        if (!text)
-                return;
-
-        log_event(EVENT_MEMBER_STOPPED, LOG_WARNING, &(EventContext){ .job = host->left_by, .host = host->address },
-                  "%s", text);
-        if (outbox_put(&(Notification){ .event = "member-stopped", .text = text }, NULL) >= 0 &&
-            sd_bus_open_system(&bus) >= 0)
-                (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL, NULL,
-                                          "ss", OUTBOX_UNIT, "replace");
-}
-
-static void report_return(const History *history, Peer *p) {
-        const EntryHost *host = peer_in_entry(p, &history->last);
-        unsigned number = host ? history_missed_by(history, host) : 0;
+/* The host itself tells of its changes. The job's host does so too, since only that one may have a recipient. */
+static void report_return(const History *history, const Peer *p, const EntryHost *host) {
         _cleanup_(history_entry_done) HistoryEntry missed = {};
         _cleanup_(host_facts_done) HostFacts facts = {};
 
-        if (number == 0 || p->exempt || history_get(history, number, &missed) < 0)
+        if (history_get(history, host->missed, &missed) < 0)
                 return;
 
-        if (p->own && number < p->status.state.behind) /* it has only followed later entries */
-                return;
+        log_event(EVENT_HOST_RETURNED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
+                  "%s answers again, and job %s no longer waits for it", host->address, missed.job);
 
-        log_event(EVENT_HOST_RESTORED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
-                  "%s is back, and was updated to the outcome of job %s: %s", host->address, missed.job,
-                  SHORT(missed.outcome));
-
-        /* The host itself notifies, and the job's host, but not every member. */
-        if (!host->left_out || host->abandoned ||
-            !(p->own || p->old || (missed.host && address_is_local(missed.host) > 0)))
+        if (p->spared && p->verdict == ORDER_UNPROVEN)
+                tell_of_unproven_order(history, host);
+        if (!host->left_by || host->abandoned || p->old || !missed.host || address_is_local(missed.host) <= 0)
                 return;
-        if (host_describe(p->client, CALL_TIMEOUT, &facts, NULL) >= 0 && facts.has_config &&
-            streq(facts.unit.unit_file_state, "disabled"))
-                notify_of_stop(host);
+        if (host_describe(p->client, CALL_TIMEOUT, &facts, NULL) >= 0 && facts.identity.cluster_id == 0)
+                tell_of_stop(history, host, &facts, /* snapshot= */ NULL);
 }
 
 /* A job of this host that is stuck learns from the history that it has ended. */
@@ -115,7 +92,6 @@ static bool catch_up(Exchange *x, Peer *p, Round *round) {
                 round->again = true;
                 return false;
         }
-        report_return(peer_goal(p), p);
         recover_job(p->status.state.stale_lock);
         p->status.state.behind = 0;
         return true;
@@ -123,31 +99,52 @@ static bool catch_up(Exchange *x, Peer *p, Round *round) {
 
 /* ---- the other hosts ---- */
 
-static bool is_off(const Peer *p) {
-        return p->error == -EHOSTUNREACH || p->error == -ETIMEDOUT || p->error == -ECONNRESET;
+static bool was_added_by_hand(Exchange *x, const EntryHost *host) {
+        _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+        const HistoryEntry *last = &peer_goal(x->peers)->last;
+
+        if (!host->left_by || host->abandoned || last->open)
+                return false;
+
+        list = exchange_ask_members(x, last);
+        return list && etcd_members_find_address(list, host->address);
+}
+
+static void warn_of_silent_peer(const Peer *p, const EntryHost *host) {
+        const char *why = p->status.damage ?: error_text(p->why, p->error);
+        _cleanup_free_ char *text = NULL;
+
+        if (!host->member)
+                text = format("%s. If the address belongs to another machine by now, run: dhetcd abandon %s", why,
+                              p->address);
+        warn_of_peer(p, text ?: why);
 }
 
 /* Returns whether a host that has missed an entry needs nothing more from this one. */
 static bool look_after(Exchange *x, const EntryHost *host, Round *round) {
-        const char *last = x->peers->status.last;
+        const History *history = peer_goal(x->peers);
         Peer *p = exchange_find(x, host->address);
 
-        FOREACH_PEER (other, x)
-                if (streq(other->status.last, last) && !host_is_awaited(&other->status.state, host))
-                        return true;
+        if (!exchange_awaits(x, history, host))
+                return true;
 
-        if (!p || p->held || is_off(p))
-                return false;
-        if (!peer_answers(p)) {
-                warn_of_peer(p, p->status.damage ?: error_text(p->why, p->error));
-                round->again |= host->left_out && p->error != -EACCES;
+        if (!p || !peer_answers(p)) {
+                if (was_added_by_hand(x, host))
+                        return true;
+                if (p && !peer_is_off(p)) {
+                        warn_of_silent_peer(p, host);
+                        round->again |= host->left_out && p->error != -EACCES;
+                }
                 return false;
         }
-        if (p->exempt || (p->history.n > 0 && !streq(p->history.last.cluster_id, peer_goal(x->peers)->last.cluster_id)))
+
+        if (peer_is_held(p) || strv_contains(x->peers->status.state.rivals, p->address))
+                return false;
+        if (p->verdict == ORDER_STRANGER || p->spared || !peer_belongs_to(p, history))
                 return true;
         if (p->old)
                 return p->source != p && catch_up(x, p, round);
-        if (streq(p->status.last, last) && p->status.state.behind == 0)
+        if (streq(p->status.last, history_last_id(history)) && p->status.state.behind == 0)
                 return true;
 
         round->again |= !p->status.state.failure && strv_length(p->status.state.rivals) == 0;
@@ -157,6 +154,9 @@ static bool look_after(Exchange *x, const EntryHost *host, Round *round) {
 static int look_after_awaited(Exchange *x, Round *round, char ***ret_heard) {
         const History *history = peer_goal(x->peers);
 
+        if (!peer_follows_history(x->peers) || x->peers->expelled)
+                return 0;
+
         FOREACH_ITEM (host, &history->last, hosts) {
                 Peer *p = exchange_find(x, host->address);
 
@@ -164,13 +164,13 @@ static int look_after_awaited(Exchange *x, Round *round, char ***ret_heard) {
                         continue;
                 if (!look_after(x, host, round)) {
                         round->pending = true;
-                        if (p && is_off(p) && (host->left_out || host->member) && watch(round, p) < 0)
+                        if (p && peer_is_off(p) && (host->left_out || host->member) && watch(round, p) < 0)
                                 return -ENOMEM;
                         continue;
                 }
 
                 if (p && !p->own && peer_answers(p) && host_is_awaited(&x->peers->status.state, host))
-                        report_return(history, p);
+                        report_return(history, p, host);
                 if (strv_append(ret_heard, HEARD_KEY(host)) < 0)
                         return -ENOMEM;
         }
@@ -181,7 +181,7 @@ static int look_after_awaited(Exchange *x, Round *round, char ***ret_heard) {
 static bool is_absent_member(Exchange *x, const Peer *p) {
         _cleanup_free_ char *url = address_url(p->address, DH_ETCD_PEER_PORT);
 
-        if (!is_off(p) || !peer_knows_member(x->peers, p->address))
+        if (!peer_is_off(p) || !peer_knows_member(x->peers, p->address))
                 return false;
         return !url || !exchange_open_etcd(x) || !inspect_peer_answers(INSPECTOR(x->work), url);
 }
@@ -194,7 +194,7 @@ static bool serves_apart(Exchange *x, const Peer *p, Round *round) {
 
         if (peer_answers(p) || !peer_knows_member(own, p->address))
                 return false;
-        if (streq(own->facts.unit.active_state, "activating") || peer_has_just_returned(x, own)) {
+        if (streq(own->facts.unit.active_state, "activating") || peer_has_just_returned(own)) {
                 round->pending = true;
                 return false;
         }
@@ -242,7 +242,7 @@ static int note_absent_members(Exchange *x, Round *round, char ***ret_served_wit
         if (r < 0)
                 return r;
 
-        if (!peer_has_quorum(x, own))
+        if (peer_has_quorum(x, own) == 0)
                 return 0;
 
         STRV_FOREACH (address, own->status.state.served_without)
@@ -260,19 +260,6 @@ static void share_heard(Exchange *x, char *const *heard) {
                         (void) (host_note_history(p->client,
                                                   &(NoteHistoryRequest){ .expect = p->status.last, .heard = heard },
                                                   NULL) < 0);
-}
-
-/* No job asks a former member, so it asks by the timer. It stops if the other hosts refuse its login. */
-static bool follows_cluster(const Exchange *x) {
-        const Peer *own = x->peers;
-
-        if (!own->facts.has_config || peer_goal(own)->n == 0 || entry_has_member(&peer_goal(own)->last, own->address))
-                return false;
-
-        FOREACH_PEER (p, x)
-                if (!p->own && (peer_answers(p) || is_off(p)))
-                        return true;
-        return false;
 }
 
 static int run_round(Exchange *x, Round *round, char **reterr) {
@@ -320,7 +307,11 @@ static int run_round(Exchange *x, Round *round, char **reterr) {
         FOREACH_PEER (p, x)
                 round->again |= p->history.last.open && !p->history.last.back &&
                                 !history_has(peer_goal(own), p->history.last.id);
-        round->pending |= strv_length(own->status.state.rivals) > 0 || follows_cluster(x);
+        FOREACH_PEER (p, x) {
+                round->again |= p->own && p->verdict == ORDER_WAITS;
+                round->urgent |= p->verdict == ORDER_WAITS && peer_has_just_returned(p);
+        }
+        round->pending |= strv_length(own->status.state.rivals) > 0;
 
         const NoteHistoryRequest note = {
                 .expect = own->status.last,
@@ -386,7 +377,6 @@ static int wait_for_return(Work *w, char *const *watched, uint64_t pause) {
 
 int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
         uint64_t deadline = now_boot() + WATCH_TIMEOUT, pause = WATCH_INTERVAL;
-        _cleanup_strv_ char **seen_off = NULL;
 
         while (now_boot() < deadline) {
                 _cleanup_(exchange_freep) Exchange *x = NULL;
@@ -397,7 +387,6 @@ int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
                 if (r < 0)
                         return r;
 
-                x->seen_off = seen_off;
                 r = run_round(x, &round, reterr);
                 if (r < 0)
                         return r;
@@ -405,13 +394,12 @@ int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
                 if (!round.again && !round.watched)
                         return 0;
 
-                STRV_FOREACH (address, round.watched)
-                        if (!strv_contains(seen_off, *address) && strv_append(&seen_off, *address) < 0)
-                                return -ENOMEM;
                 FOREACH_PEER (p, x)
                         host_client_disconnect(p->client);
                 x->work->etcd = etcd_client_free(x->work->etcd);
 
+                if (round.urgent)
+                        pause = WATCH_INTERVAL;
                 r = wait_for_return(x->work, round.watched, pause);
                 if (r < 0)
                         return r;

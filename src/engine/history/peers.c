@@ -37,6 +37,39 @@ const EntryHost *peer_in_entry(const Peer *p, const HistoryEntry *e) {
         return p->own ? entry_own_host(e) : entry_find_host(e, p->address);
 }
 
+char **peer_configured_members(const Peer *p) {
+        _cleanup_(history_entry_done) HistoryEntry configured = {};
+
+        if (entry_begin(&configured, &(History){}, &(HistoryState){}) < 0 ||
+            entry_take_initial_cluster(&configured, p->facts.config.initial_cluster) < 0)
+                return NULL;
+        return entry_members(&configured);
+}
+
+/* A copy of a member's machine has that member's config.yaml at first. */
+static bool has_config_of_other_host(const Peer *p) {
+        return p->own && p->facts.has_config && address_is_local(p->address) <= 0;
+}
+
+bool peer_follows_history(const Peer *p) {
+        const EntryHost *self = peer_in_entry(p, &p->history.last);
+
+        if (!p->facts.has_config)
+                return true;
+        if (has_config_of_other_host(p))
+                return false;
+        return (self && (self->member || p->status.state.behind > 0)) || p->facts.lock.job;
+}
+
+static int add_addresses(char ***list, char **owned_addresses) {
+        _cleanup_strv_ char **addresses = owned_addresses;
+
+        STRV_FOREACH (address, addresses)
+                if (!strv_contains(*list, *address) && strv_append(list, *address) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
 /* The nodes of an unfinished addition may have a vote already, and one of them may have been rescued. */
 static int add_nodes_of_lock(const Peer *p, char ***list) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
@@ -50,18 +83,24 @@ static int add_nodes_of_lock(const Peer *p, char ***list) {
         return 0;
 }
 
+/* Only config.yaml has the members that were added by hand. That of a former member is out of date. */
 static char **members_known_to(const Peer *p) {
-        _cleanup_(history_entry_done) HistoryEntry known = {};
         _cleanup_strv_ char **members = NULL;
 
-        if (entry_begin(&known, &p->history, &p->status.state) < 0 ||
-            entry_take_initial_cluster(&known, p->facts.config.initial_cluster) < 0)
+        if (peer_follows_history(p) &&
+            (add_addresses(&members, entry_members(&p->history.last)) < 0 || add_nodes_of_lock(p, &members) < 0))
                 return NULL;
-
-        members = entry_members(&known);
-        if (add_nodes_of_lock(p, &members) < 0)
+        if (!p->facts.left_by && !has_config_of_other_host(p) &&
+            add_addresses(&members, peer_configured_members(p)) < 0)
                 return NULL;
         return TAKE_PTR(members);
+}
+
+bool exchange_awaits(const Exchange *x, const History *h, const EntryHost *host) {
+        FOREACH_PEER (p, x)
+                if (streq(p->status.last, history_last_id(h)) && !host_is_awaited(&p->status.state, host))
+                        return false;
+        return host->missed > 0;
 }
 
 bool peer_knows_member(const Peer *p, const char *address) {
@@ -144,24 +183,41 @@ static void ask_peer(void *item) {
         p->old = p->error == 0;
 }
 
+/* The host at an awaited address may belong to another installation, whose other hosts are not asked. */
+static bool is_related(const Exchange *x, const Peer *p) {
+        const Peer *own = x->peers;
+
+        if (p->history.n == 0)
+                return true;
+        if (own->facts.cluster_id && !streq(own->facts.cluster_id, p->history.last.cluster_id))
+                return false;
+        return p->own || peer_in_entry(own, &p->history.last) || history_common(&own->history, &p->history) > 0;
+}
+
 static int add_named_by(Exchange *x, const Peer *p) {
         _cleanup_strv_ char **named = members_known_to(p);
-        const char *cluster_id = x->peers->facts.cluster_id;
         int r;
 
-        if (!peer_answers(p) || (cluster_id && p->history.n > 0 && !streq(cluster_id, p->history.last.cluster_id)))
+        if (!peer_answers(p) || !is_related(x, p))
                 return 0;
 
-        FOREACH_ITEM (host, &p->history.last, hosts)
-                if (host_is_awaited(&p->status.state, host) && strv_append(&named, host->address) < 0)
-                        return -ENOMEM;
-        if (p->own && p->facts.lock.coordinator && strv_append(&named, p->facts.lock.coordinator) < 0)
-                return -ENOMEM;
-
         r = add_peers(x, named);
-        if (r < 0)
+        if (r < 0 || !peer_follows_history(p))
                 return r;
 
+        FOREACH_ITEM (host, &p->history.last, hosts) {
+                if (!host_is_awaited(&p->status.state, host))
+                        continue;
+                r = add_peer(x, host->address, /* own= */ false);
+                if (r < 0)
+                        return r;
+        }
+
+        if (p->own && p->facts.lock.coordinator) {
+                r = add_peer(x, p->facts.lock.coordinator, /* own= */ false);
+                if (r < 0)
+                        return r;
+        }
         return add_peers(x, p->status.state.rivals);
 }
 

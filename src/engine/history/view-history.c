@@ -5,10 +5,7 @@
 #include "basic/error.h"
 #include "engine/gather.h"
 #include "exchange.h"
-
-static bool is_former_member(const ViewHost *h, const EntryHost *host) {
-        return h->facts.has_config && entry_number(h->facts.history.last) > 0 && !(host && host->member);
-}
+#include "job-entry.h"
 
 /* Without an ssh key it cannot fetch the entries itself. After an upgrade the hosts have yet to share their imports. */
 static bool has_lost_entries(const ViewHost *h, const History *history) {
@@ -40,7 +37,7 @@ static bool hosts_agree(const View *v) {
                         return true; /* a check reports the damage */
                 loaded = true;
                 host = entry_find_host(&own.last, h->address);
-                if (is_former_member(h, host) || has_lost_entries(h, &own))
+                if (has_lost_entries(h, &own))
                         return false;
                 if (!history_has(&own, status->last ?: ENTRY_NONE) ||
                     (host && host->missed > entry_number(status->last)))
@@ -52,6 +49,10 @@ static bool hosts_agree(const View *v) {
 static int list_answering(const View *v, char ***ret) {
         FOREACH_VIEW_HOST (h, v)
                 if (!h->this_host && host_facts_known(&h->facts) && strv_append(ret, h->address) < 0)
+                        return -ENOMEM;
+
+        STRV_FOREACH (address, v->awaited_running)
+                if (strv_append(ret, *address) < 0)
                         return -ENOMEM;
         return 0;
 }
@@ -117,7 +118,7 @@ static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
-        if (!ask_etcd && hosts_agree(v))
+        if (!ask_etcd && !v->awaited_running && hosts_agree(v))
                 return 0;
 
         r = list_answering(v, &addresses);
@@ -143,8 +144,6 @@ static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
                 if (h && host && !p->old)
                         h->misses_entries = host->missed > history_common(peer_goal(p), &p->history);
                 if (h && peer_goal(p) != &p->history && has_lost_entries(h, peer_goal(p)))
-                        h->misses_entries = true;
-                if (h && p->own && is_former_member(h, host) && !h->facts.lock.job && peer_goal(p) != &p->history)
                         h->misses_entries = true;
         }
 
@@ -200,7 +199,7 @@ int history_respect_unfinished(Work *w, bool warn, char **reterr) {
         if ((!kind->adds && !shrinks) || history_load(HISTORY_PATH, &h, NULL) < 0)
                 return 0;
         u = h.last.unfinished;
-        if (!u || !streq(h.last.cluster_id, w->roster.cluster_id))
+        if (!u || !streq(h.last.cluster_id, w->roster.cluster_id) || !entry_has_member_of(&h.last, w))
                 return 0;
 
         if (!shrinks)

@@ -2,6 +2,8 @@
 
 #include "left-out.h"
 
+#include <inttypes.h>
+
 int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) {
         Host *h;
         int r;
@@ -27,11 +29,38 @@ char **left_out_addresses(const Work *w) {
         return TAKE_PTR(list);
 }
 
+void left_out_announce_member(Work *w, const char *address, const MemberIdentity *identity, const char *order) {
+        if (identity->cluster_id == 0)
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "The IDs of the member on %s are unknown. If that host returns, it is only reported",
+                           address);
+        else
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "If %s returns with the data of member %s of cluster %" PRIx64
+                           ", and the cluster confirms this job's outcome, %s",
+                           address, ID_TEXT(identity->member_id) ?: "(ID unknown)", identity->cluster_id, order);
+}
+
+void left_out_announce(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                const MemberIdentity identity = { w->roster.examined_cluster_id, h->member_id };
+
+                if (!host_is_lost(h))
+                        continue;
+                if (host_leaves(h) && !work_replaces_in_place(w))
+                        left_out_announce_member(w, h->address, &identity, ORDER_TO_STOP);
+                else if (host_is_member(h) && w->request->kind->removes)
+                        left_out_announce_member(w, h->address, &identity, "its files get the new list of members");
+        }
+}
+
 void left_out_report(Work *w) {
+        const char *order = w->roster.examined_cluster_id != 0 ? ORDER_TO_STOP : "that is reported";
+
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->role == ROLE_LEFT)
                         work_event(w, EVENT_RESCUE_NEXT, LOG_WARNING, NULL,
-                                   "%s must not rejoin with its old data. When it returns, its etcd is stopped, and "
-                                   "its data moved aside. To make it a member again: dhetcd add --move-data-aside %s",
-                                   h->address, h->address);
+                                   "%s must not rejoin with its old data. When it returns, %s. To make it a member "
+                                   "again: dhetcd add --move-data-aside %s",
+                                   h->address, order, h->address);
 }

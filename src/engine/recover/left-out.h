@@ -12,3 +12,8 @@ char **left_out_addresses(const Work *w); /* NULL on OOM */
 
 /* Logs what becomes of each. */
 void left_out_report(Work *w);
+
+/* A plan names each member that gets an order, and says what happens on its return. */
+#define ORDER_TO_STOP "its etcd is stopped, and its data moved aside"
+void left_out_announce(Work *w);
+void left_out_announce_member(Work *w, const char *address, const MemberIdentity *identity, const char *order);

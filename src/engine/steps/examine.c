@@ -3,6 +3,7 @@
 #include "examine.h"
 
 #include <assert.h>
+#include <inttypes.h>
 
 #include "basic/error.h"
 #include "basic/names.h"
@@ -14,6 +15,7 @@
 #include "engine/last-login.h"
 #include "engine/member-stop.h"
 #include "engine/other-job.h"
+#include "engine/recover/left-out.h"
 #include "engine/roster-file.h"
 
 static void examined_done(Examined *x) {
@@ -86,6 +88,40 @@ int examine_list_members(Work *w, Examined *x, char **reterr) {
                 return r;
 
         return view_list_members(w, &x->own, /* need_quorum= */ true, &x->view, reterr);
+}
+
+/* A copy of a member's machine has the keys and the root client of the original cluster. */
+static int refuse_on_copy(Work *w, Examined *x, char **reterr) {
+        const EtcdMembers *list = x->view.cluster.list;
+        const MemberIdentity *data = &x->own.identity;
+        const Host *own = work_this_host(w), *original;
+        char address[ADDRESS_MAX];
+        uint16_t port;
+
+        if (own && (own->number > 0 || own->joins > 0 || host_leaves(own)))
+                return 0;
+        if (address_from_url(x->own.config.initial_advertise_peer_urls ?: "", address, &port) < 0)
+                return 0;
+        if (has_flag(w, EXAMINE_THIS_HOST) && streq(x->own.unit.active_state, "active")) /* as behind a NAT */
+                return 0;
+
+        original = work_find_host(w, address);
+        if (!original || original->this_host)
+                original = work_find_member(w, data->member_id);
+        if (original && !original->this_host && address_check(original->address) >= 0)
+                return fail(reterr, -EUCLEAN,
+                            "this host has the configuration or the data of the member %s, but not its address. If it "
+                            "is a copy of that machine, make it a cluster of its own first; see: man dhetcd-history",
+                            original->address);
+
+        if (list && data->cluster_id != 0 && data->cluster_id != list->cluster_id && !x->own.left_by &&
+            streq(x->own.unit.unit_file_state, "enabled"))
+                return fail(reterr, -EUCLEAN,
+                            "this host's member belongs to cluster %" PRIx64
+                            ", but the endpoints in " DH_ROOT_CLIENT_DIR " lead to cluster %" PRIx64
+                            ". Correct them, or start the job on a member of that cluster",
+                            data->cluster_id, list->cluster_id);
+        return 0;
 }
 
 static int connect_hosts(Work *w, Examined *x, char **reterr) {
@@ -208,6 +244,21 @@ int examine_judge(Work *w, Examined *x, char **reterr) {
         return judge(w, &x->view, w->plan->examination->moment, reterr);
 }
 
+/* The job's orders name this cluster. Without a member list, the data of a member or the history may tell its ID. */
+static int identify_cluster(Work *w, Examined *x, char **reterr) {
+        _cleanup_(history_done) History history = {};
+        uint64_t id = x->view.cluster.list ? x->view.cluster.list->cluster_id : 0;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (id == 0 && h->number > 0)
+                        id = h->facts.identity.cluster_id;
+        if (id == 0 && history_load(HISTORY_PATH, &history, NULL) >= 0 && history.last.etcd_cluster_id)
+                id = etcd_id_from_text(history.last.etcd_cluster_id);
+
+        w->roster.examined_cluster_id = id;
+        return 0;
+}
+
 /* ---- the whole ---- */
 
 int examine_run(Work *w, char **reterr) {
@@ -217,6 +268,7 @@ int examine_run(Work *w, char **reterr) {
                 gather_this_host,
                 kind->list_members ?: examine_list_members,
                 kind->choose_hosts ?: choose_all_members,
+                refuse_on_copy,
                 connect_hosts,
                 gather_members,
                 kind->check_members,
@@ -224,6 +276,7 @@ int examine_run(Work *w, char **reterr) {
                 kind->check_hosts ?: examine_require_hosts,
                 gather_data_and_survey,
                 kind->judge ?: examine_judge,
+                identify_cluster,
                 kind->conclude,
         };
         _cleanup_(examined_done) Examined x = {};
@@ -260,6 +313,7 @@ int examine_apply(void *world, char **reterr) {
 
         last_login_warn(w);
         member_announce_dependents(w);
+        left_out_announce(w);
         if (!w->transaction)
                 return 0;
 

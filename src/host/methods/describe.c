@@ -29,6 +29,7 @@
 #include "disk/own-address.h"
 #include "disk/roots.h"
 #include "disk/set-aside.h"
+#include "disk/wal-head.h"
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
 #include "host/outline.h"
@@ -301,6 +302,16 @@ static void add_obstacles(HostFacts *facts, const ConfigYaml *c, const UnitState
         facts->obstacles = pool_texts(&facts->pool, obstacles);
 }
 
+static MemberIdentity read_identity(const ConfigYaml *c) {
+        _cleanup_free_ char *path = NULL;
+
+        if (!c || !c->data_dir)
+                return (MemberIdentity){};
+
+        path = c->wal_dir ? strdup(c->wal_dir) : format("%s/member/wal", c->data_dir);
+        return path ? wal_read_identity(path) : (MemberIdentity){};
+}
+
 static void add_config(HostFacts *facts, const UnitState *unit) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_free_ char *why = NULL;
@@ -313,6 +324,7 @@ static void add_config(HostFacts *facts, const UnitState *unit) {
                 facts->config_error = pool_text(&facts->pool, why ?: strerror(-r));
         add_trust(facts, c);
         add_data_directory(facts, c);
+        facts->identity = read_identity(c);
         add_obstacles(facts, c, unit);
         facts->data_directories = pool_take_json(&facts->pool, data_directories());
         facts->data_parent_free_bytes = free_bytes(DH_ETCD_DATA_PARENT);
@@ -443,28 +455,44 @@ static int add_history(HostFacts *facts) {
         _cleanup_(history_status_done) HistoryStatus status = {};
         _cleanup_(history_done) History history = {};
         const HistoryEntry *last = &history.last;
-        _cleanup_strv_ char **left_out = NULL;
+        _cleanup_strv_ char **left_out = NULL, **awaited = NULL;
         const EntryHost *self;
         Unfinished *unfinished;
+        bool is_copy;
         int r;
 
         r = history_read_own(&history, &status);
         if (r < 0)
                 return r;
 
+        /* A copy of a member's machine has the history of the original cluster, until its first job. */
+        self = entry_own_host(last);
+        is_copy = facts->has_config && !self;
+        if (is_copy)
+                status.state.rivals = NULL;
+
         r = copy_into(facts, history_status_type(), &status, &facts->history);
         if (r < 0)
                 return r;
 
-        if (facts->cluster_id && !streq(facts->cluster_id, last->cluster_id)) /* it was installed anew since */
+        if (is_copy || (facts->cluster_id && !streq(facts->cluster_id, last->cluster_id))) /* or installed anew */
                 return 0;
 
-        self = entry_own_host(last);
-        facts->left_by = pool_text(&facts->pool, self ? self->left_by : NULL);
+        /* Other data than that of the member which left shows that the host was set up again by hand. */
+        if (self && self->left_by) {
+                if (facts->identity.cluster_id != 0 && !identity_matches(&self->identity, &facts->identity))
+                        return 0;
+                facts->left_by = pool_text(&facts->pool, self->left_by);
+        }
 
-        FOREACH_ITEM (host, last, hosts)
+        FOREACH_ITEM (host, last, hosts) {
                 if (host->left_out && strv_append(&left_out, host->address) < 0)
                         return -ENOMEM;
+                if (host->left_by && host_is_awaited(&status.state, host) && strv_append(&awaited, host->address) < 0)
+                        return -ENOMEM;
+        }
+        if (self && self->member)
+                facts->awaited = pool_texts(&facts->pool, awaited);
         if (last->origin && self && self->member) {
                 facts->origin.job = pool_text(&facts->pool, last->origin->job);
                 facts->origin.kind = pool_text(&facts->pool, last->origin->kind);

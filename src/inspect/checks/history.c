@@ -65,6 +65,35 @@ void check_host_behind(Examiner *e, const ViewHost *h) {
         finding_command(f, h->misses_entries ? NULL : h->address, "dhetcd recover --all");
 }
 
+void check_awaited_runs(Examiner *e) {
+        if (e->view->n_sides > 0)
+                return;
+
+        STRV_FOREACH (address, e->view->awaited_running)
+                finding_command(finding_add(e, *address, NULL,
+                                            "a job has gone on without this member, and its peer port answers. If it "
+                                            "has the old data, it is stopped once dhetcd can log in there; see: "
+                                            "journalctl -u " HISTORY_UNIT),
+                                NULL, "dhetcd abandon %s # if the address belongs to another machine by now", *address);
+}
+
+void check_removed_enabled(Examiner *e, const ViewHost *h) {
+        const ViewCluster *c = &e->view->cluster;
+        const MemberIdentity *data = &h->facts.identity;
+
+        if (!h->this_host || c->source != LIST_OF_QUORUM || data->cluster_id != c->list->cluster_id ||
+            h->facts.lock.job)
+                return;
+        if (view_member_by_id(e->view, data->member_id) || view_member_at(e->view, h->address) ||
+            !streq(h->facts.unit.unit_file_state, "enabled") || h->facts.history.state.behind > 0 || h->misses_entries)
+                return;
+
+        finding_command(finding_add(e, h->address, "enabled",
+                                    "its data is that of member %" PRIx64 ", which etcd no longer lists",
+                                    data->member_id),
+                        NULL, "systemctl disable --now " DH_ETCD_UNIT);
+}
+
 void check_former_member(Examiner *e, const ViewHost *h) {
         if (h->this_host && h->facts.left_by && !view_member_at(e->view, h->address))
                 finding_command(

@@ -62,7 +62,7 @@ MemberCheck check_learner_state, check_learner_data;
 
 /* survivor.c */
 ClusterCheck check_quorum_is_lost;
-HostCheck check_survivor, check_survivor_votes, check_room_beside_data, check_left_out_runs, check_backup_age;
+HostCheck check_survivor, check_survivor_votes, check_room_beside_data, check_backup_age;
 
 /* trust.c */
 HostCheck check_peer_trust, check_client_trust, check_undo_unknown;
@@ -81,5 +81,7 @@ void check_history_damaged(Examiner *e, const ViewHost *h);
 void check_sides(Examiner *e);
 void check_rivals_unseen(Examiner *e, const ViewHost *h);
 void check_host_behind(Examiner *e, const ViewHost *h);
+void check_awaited_runs(Examiner *e);
+void check_removed_enabled(Examiner *e, const ViewHost *h);
 void check_former_member(Examiner *e, const ViewHost *h);
 void check_unfinished(Examiner *e, const ViewHost *h);

@@ -204,40 +204,6 @@ void check_room_beside_data(Examiner *e, const ViewHost *h) {
 
 /* ---- afterwards ---- */
 
-/* Returns whether a host still runs the member that a rescue or a restore on another host has left out. */
-static bool runs_old_member(const HostFacts *current, const ViewHost *h) {
-        const HostFacts *facts = &h->facts;
-        const char *peer_url = facts->config.initial_advertise_peer_urls;
-
-        if (!strv_contains(current->origin.left_out, h->address) ||
-            entry_number(facts->history.last) > entry_number(current->history.last))
-                return false;
-        if (!streq(facts->unit.active_state, "active") && !streq(facts->unit.active_state, "activating"))
-                return false;
-        if (facts->lock.job && streq(facts->lock.job, current->lock.job)) /* a job adds it again */
-                return false;
-        return peer_url && streq(facts->cluster_id, current->cluster_id) &&
-               !strstr(current->config.initial_cluster ?: "", peer_url);
-}
-
-/* The hosts' own records tell which cluster is the current one. etcd's IDs cannot: a rescue keeps them. */
-void check_left_out_runs(Examiner *e, const ViewHost *h) {
-        FOREACH_VIEW_HOST (current, e->view) {
-                Finding *f;
-
-                if (current == h || e->view->n_sides > 0 || !runs_old_member(&current->facts, h))
-                        continue;
-
-                f = finding_add(e, h->address, NULL,
-                                "its etcd is running with the old cluster's data. The current cluster is the one on "
-                                "%s, which the %s of job %s created without this member",
-                                current->address, shell_word(current->facts.origin.kind, "restore"),
-                                shell_word(current->facts.origin.job, "?"));
-                finding_command(f, h->address, "systemctl disable --now %s", DH_ETCD_UNIT);
-                return;
-        }
-}
-
 void check_backup_age(Examiner *e, const ViewHost *h) {
         const ViewHost *newest = view_newest_backup(e->view);
         Finding *f;

@@ -1,22 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Ends a split. The job only adds an entry to the history of the side that stays. Each host of the other side stops its
- * own etcd when it learns of that entry, also one that is off now. */
+ * own etcd when it learns of that entry, also one that is off now. Without a split, the entry ends the waiting for a
+ * former member that will never return. */
 
 #include "basic/error.h"
 #include "basic/threads.h"
 #include "disk/history/next-entry.h"
-#include "engine/history/exchange.h"
+#include "engine/history/catch-up.h"
 #include "engine/history/job-entry.h"
 #include "engine/left-to-do.h"
 #include "engine/notes.h"
+#include "engine/recover/left-out.h"
 #include "remote/history-calls.h"
 
 typedef struct AbandonNotes {
         const char *keeper; /* a host of the side that stays */
         char *const *going;
-        char *const *listed; /* those of them that etcd still counts as members of the side that stays */
-        const char *seen;    /* the last entry of their side */
+        char *const *listed;      /* those of them that etcd still counts as members of the side that stays */
+        const char *seen;         /* the last entry of their side */
+        const EntryHost *members; /* the identity of each that goes */
+        size_t n_members;
+        bool forgets; /* there is no split, and the job's node is no longer awaited */
 } AbandonNotes;
 DECLARE_RECORD_PART(AbandonNotes, abandon_notes);
 
@@ -25,7 +30,9 @@ DEFINE_RECORD(AbandonNotes, abandon_notes,
         FIELD(keeper),
         FIELD(going),
         FIELD(listed),
-        FIELD(seen));
+        FIELD(seen),
+        FIELD_LIST(members, entry_host),
+        FIELD(forgets));
 /* clang-format on */
 
 static int ask_all(Work *w, const char *address, Exchange **ret, char **reterr) {
@@ -131,6 +138,55 @@ static int check_keeper(Peer *keeper, char **reterr) {
         return 0;
 }
 
+/* A silent member has the cluster ID of its side, as far as any host has seen that. */
+static MemberIdentity identity_of(const Peer *p, const Peer *named, const Peer *keeper) {
+        const EntryHost *known = entry_find_host(&keeper->history.last, p->address);
+        uint64_t cluster_id = named->facts.identity.cluster_id ?: keeper->status.state.rivals_cluster_id;
+
+        if (peer_answers(p))
+                return p->facts.identity;
+        if (known && known->left_by && (cluster_id == 0 || cluster_id == known->identity.cluster_id))
+                return known->identity;
+        return (MemberIdentity){ .cluster_id = cluster_id };
+}
+
+static int note_going_member(Work *w, const Peer *p, const MemberIdentity identity, char **reterr) {
+        const EntryHost member = { .address = p->address, .identity = identity };
+
+        if (!peer_answers(p))
+                left_out_announce_member(w, p->address, &identity, ORDER_TO_STOP);
+        return NOTE_APPEND(w, abandon_notes, members, &member, reterr);
+}
+
+static int plan_to_forget(Work *w, Exchange *x, const Peer *named, char **reterr) {
+        Peer *keeper = exchange_find(x, x->peers->source->address);
+        const EntryHost *host = entry_find_host(&keeper->history.last, named->address);
+        int r;
+
+        if (!host || !exchange_awaits(x, &keeper->history, host))
+                return refuse_without_split(named, reterr);
+        if (peer_answers(named) && peer_belongs_to(named, &keeper->history) && !verdict_ends_order(named->verdict))
+                return refuse_without_split(named, reterr);
+        if (host->member)
+                return fail(reterr, -EINVAL, "%s is still a member. If it will never return, run: dhetcd remove %s",
+                            named->address, named->address);
+
+        r = check_keeper(keeper, reterr);
+        if (r < 0)
+                return r;
+
+        work_event(
+                w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                "The cluster stops waiting for %s, and no member is stopped. If that host returns after all, its etcd "
+                "is left as it is",
+                named->address);
+        r = NOTE(w, abandon_notes, forgets, true, reterr);
+        if (r < 0)
+                return r;
+
+        return NOTE(w, abandon_notes, keeper, keeper->address, reterr);
+}
+
 static int find_sides_apply(void *world, char **reterr) {
         _cleanup_strv_ char **going = NULL, **listed = NULL;
         _cleanup_(exchange_freep) Exchange *x = NULL;
@@ -146,7 +202,7 @@ static int find_sides_apply(void *world, char **reterr) {
         named = exchange_find(x, w->request->nodes[0]);
         keeper = find_keeper(x, named);
         if (!keeper)
-                return refuse_without_split(named, reterr);
+                return plan_to_forget(w, x, named, reterr);
         r = check_keeper(keeper, reterr);
         if (r < 0)
                 return r;
@@ -157,6 +213,10 @@ static int find_sides_apply(void *world, char **reterr) {
                 if (strv_append(&going, p->address) < 0 ||
                     (is_listed(x, keeper, p->address) && strv_append(&listed, p->address) < 0))
                         return -ENOMEM;
+
+                r = note_going_member(w, p, identity_of(p, named, keeper), reterr);
+                if (r < 0)
+                        return r;
         }
         names = strv_join(going, ", ");
         if (!names)
@@ -164,7 +224,7 @@ static int find_sides_apply(void *world, char **reterr) {
 
         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                    "The cluster on %s stays. Lost: everything that was written only to %s", keeper->address, names);
-        if (!peer_has_quorum(x, keeper))
+        if (peer_has_quorum(x, keeper) == 0)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "%s has no quorum now, so clients may find no cluster afterwards. Members that have exited "
                            "are started",
@@ -208,10 +268,13 @@ static int ask_keeper(Work *w, Exchange **ret, Peer **ret_keeper, char **reterr)
 }
 
 static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEntry *e, char **reterr) {
+        const AbandonNotes notes = NOTES(w, abandon_notes);
         int r;
 
         e->outcome = "succeeded";
         e->cluster_id = keeper->facts.cluster_id;
+        if (!notes.forgets) /* a restore by hand may have changed it */
+                e->etcd_cluster_id = pool_text(&e->pool, ID_TEXT(keeper->facts.identity.cluster_id));
         r = entry_describe_job(w, x->peers->address, e, reterr);
         if (r < 0)
                 return r;
@@ -224,15 +287,25 @@ static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEnt
         if (r < 0)
                 return r;
 
-        STRV_FOREACH (address, NOTES(w, abandon_notes).going) {
+        STRV_FOREACH (address, notes.going) {
                 EntryHost *host = entry_add_host(e, *address);
 
                 if (!host)
                         return -E2BIG;
                 entry_set_left(e, host, /* left_out= */ true);
                 host->abandoned = true;
-                host->seen = NOTES(w, abandon_notes).seen;
+                host->seen = notes.seen;
                 host->missed = e->number;
+                FOREACH_ITEM (member, &notes, members)
+                        if (streq(member->address, *address))
+                                host->identity = member->identity;
+        }
+
+        FOREACH_ITEM (host, e, hosts) {
+                if (notes.forgets && streq(host->address, w->request->nodes[0]))
+                        host->missed = 0;
+                if (host->member && streq(host->address, keeper->address))
+                        host->identity.member_id = keeper->facts.identity.member_id;
         }
         return entry_end(e, &keeper->history);
 }
@@ -264,7 +337,8 @@ static int decide_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
-        return host_write_history(keeper->client, NULL, &keeper->history, &next, /* quiet= */ false, reterr);
+        return host_write_history(keeper->client, NULL, &keeper->history, &next, ORDER_NONE, /* quiet= */ false,
+                                  reterr);
 }
 
 static int decide_happened(void *world, char **reterr) {
@@ -393,6 +467,9 @@ static int stop_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        if (notes.forgets)
+                return note_summary(w, reterr, "the cluster no longer waits for %s", w->request->nodes[0]);
+
         r = exchange_ask(x, notes.going, /* all= */ false);
         if (r < 0)
                 return r;
@@ -401,8 +478,13 @@ static int stop_apply(void *world, char **reterr) {
                 const Peer *p = exchange_find(x, *address);
                 bool answers = p && p->error == 0;
 
-                if (answers && p->exempt) /* it belongs to another installation by now */
+                if (answers && verdict_ends_order(p->verdict)) /* it was set up again in the meantime */
                         continue;
+                if (answers && p->old && p->verdict == ORDER_DUE) {
+                        r = peer_catch_up(x, p, reterr);
+                        if (r < 0)
+                                return r;
+                }
                 if (answers) {
                         r = check_stopped(p, reterr);
                         if (r < 0)

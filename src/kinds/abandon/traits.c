@@ -12,10 +12,10 @@ const JobKind kind_abandon = {
         .doing = "abandoning the side of node",
         .noun = "abandonment of the side of node",
         .job_did = "abandoned",
-        .confirm = "The members on that side of the split are stopped, and their data is moved aside. What was written "
+        .confirm = "In a split, the members on that side are stopped, and their data is moved aside. What was written "
                    "only there is no longer served.",
         .synopsis = "abandon NODE",
-        .help = "End a split: give up the side that has this member",
+        .help = "Give up one side of a split, or a host that is gone",
         .examples = { { "Show the plan, ask, and stop that side", "dhetcd abandon 10.128.1.149" },
                       { "Without a question", "dhetcd abandon --yes 10.128.1.149" } },
 };

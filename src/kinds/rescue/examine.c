@@ -172,8 +172,13 @@ static int conclude(Work *w, Examined *x, char **reterr) {
 
         rescue_report_plan(w, x);
         warn_of_undecided_restore(w, &x->own);
+        r = leave_others_out(w, x);
+        if (r < 0)
+                return r;
+
         if (!OPTIONS(w, rescue_options).confirmed) {
                 member_announce_dependents(w);
+                left_out_announce(w);
                 return fail(reterr, -ECANCELED,
                             "this was only the plan. To carry it out, and accept the losses that it lists: %s",
                             command ?: "dhetcd rescue --yes-i-lose-quorum");
@@ -181,10 +186,6 @@ static int conclude(Work *w, Examined *x, char **reterr) {
 
         w->roster.etcd_cluster_id = 0; /* a backup becomes another cluster */
         r = roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "unknown");
-        if (r < 0)
-                return r;
-
-        r = leave_others_out(w, x);
         if (r < 0)
                 return r;
 

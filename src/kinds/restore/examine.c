@@ -142,9 +142,7 @@ static size_t leave_silent_out(Work *w, View *v) {
                 if (member_answers(m) || member_runs_without_status(m) || quorum_peer_answers(w, h->peer_url))
                         continue;
 
-                restore_say(w,
-                            "Left out: %s, which does not answer. It is removed from the clients' endpoints, and its "
-                            "etcd is stopped when it returns.",
+                restore_say(w, "Left out: %s, which does not answer. It is removed from the clients' endpoints.",
                             h->address);
                 leave_out(h, host);
                 n++;

@@ -8,7 +8,7 @@ import unittest
 
 from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, LabCase, address, prepare_operators, states
 from upgrade import failing
-from dhlab import fingerprint
+from dhlab import by_hand, fingerprint
 
 CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
 CTL = "/usr/illumon/latest/bin/etcdctl.sh"
@@ -284,7 +284,7 @@ class StuckRestore(RestoreCase):
     lab_options = {"hosts": 4, "members": 4, "switches": {"ca": "same"}}
 
     def test_a_member_returns_meanwhile(self):
-        """Two of three restored members do not start, so no quorum serves. The member that was left out is stopped."""
+        """Two of three restored members do not start, so no quorum confirms the order to the lost member."""
         backup = self.backup()
         self.lab.cut_power("dh4")
         with failing(self.lab, "dh2", "*-restore-start-*"), failing(self.lab, "dh3", "*-restore-start-*"):
@@ -293,9 +293,11 @@ class StuckRestore(RestoreCase):
             job = self.newest_job()["job"]
             self.lab.boot("dh4", wait=False)
             self.wait("dh4 accepts logins", self.lab.host("dh4").reachable)
-            self.wait("dh4 is stopped", lambda: "returned with the old cluster's data" in str(self.journal(job)))
-            self.assertEqual((self.unit("dh4"), self.unit("dh4", "is-enabled")), ("inactive", "disabled"))
+            by_hand.settle(self.lab, "dh4")
+            self.assertEqual(self.unit("dh4", "is-enabled"), "enabled")
         self.run_dhetcd("recover", job)
+        self.wait("dh4 is stopped", lambda: "returned with the old cluster's data" in str(self.journal(job)))
+        self.assertEqual((self.unit("dh4"), self.unit("dh4", "is-enabled")), ("inactive", "disabled"))
         self.assert_restored(3)
 
 

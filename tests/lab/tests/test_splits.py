@@ -87,6 +87,9 @@ class Splits(SequenceCase):
                                               f"rm -rf {MACHINE}; tar -xf /root/machine.tar; sync"])
         self.off(*OLD)
         self.on(*OLD)
+        self.wait_split("dh1", *OLD)  # their order is spent
+        self.assertEqual([self.unit(host)[1] for host in OLD], ["enabled"] * 2)
+        self.do("abandon", "--yes", address(2))
         self.wait_retired(*OLD)
         self.assertEqual(self.get("dh2"), "current")
 
@@ -115,6 +118,9 @@ class RestoreWithoutEntry(SequenceCase):
         self.restore_and_forget(1)
         self.do("renew", "--yes", "--first-phase")
         self.assertEqual([change["kind"] for change in self.history()], ["defrag", "adoption", "renew"])
+        self.assertEqual(self.history()[-1]["missed"], [])
         self.on(*OLD)
+        self.wait_split("dh1", *OLD)  # an adoption gives no order
+        self.do("abandon", "--yes", address(2))
         self.wait_retired(*OLD)
         self.assertEqual(self.get("dh3"), "restored")

@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Whether a job's order applies to a host that has missed that job. tests/model/orders.pml has the rules. */
+
+#include "exchange.h"
+
+/* ---- the cluster that gave the order ---- */
+
+/* etcd 3.4 has no linearizable member list, and a former member may be unable to log in. So the list is that of a voter
+ * which knows a leader. */
+static EtcdMembers *ask_voter(Exchange *x, const EntryHost *voter) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        _cleanup_free_ char *url = entry_host_client_url(voter);
+        EtcdMembers *members;
+
+        if (!url || !exchange_open_etcd(x) || etcd_status(x->work->etcd, url, LIVENESS_TIMEOUT, &status, NULL) < 0)
+                return NULL;
+        if (status.leader == 0 || status.learner)
+                return NULL;
+        if (etcd_member_list(x->work->etcd, url, /* linearizable= */ false, LIVENESS_TIMEOUT, &members, NULL) < 0)
+                return NULL;
+        return members;
+}
+
+static bool is_list_of(const EtcdMembers *list, const HistoryEntry *e) {
+        return !e->etcd_cluster_id || etcd_id_from_text(e->etcd_cluster_id) == list->cluster_id;
+}
+
+EtcdMembers *exchange_ask_members(Exchange *x, const HistoryEntry *e) {
+        _cleanup_(etcd_members_freep) EtcdMembers *found = NULL;
+
+        FOREACH_ITEM (host, e, hosts) {
+                const Peer *p = exchange_find(x, host->address);
+
+                if (!host->member || (p && peer_is_off(p)) || (found && is_list_of(found, e)))
+                        continue;
+
+                EtcdMembers *list = ask_voter(x, host);
+                if (list) {
+                        etcd_members_free(found);
+                        found = list;
+                }
+        }
+        return TAKE_PTR(found);
+}
+
+static bool has_members_of(const EtcdMembers *list, const HistoryEntry *e) {
+        size_t members = 0;
+
+        FOREACH_ITEM (host, e, hosts) {
+                if (host->member && !etcd_members_find_address(list, host->address))
+                        return false;
+                members += host->member;
+        }
+        return members == list->n;
+}
+
+/* Two rescued clusters can have one ID. Where no member ID shows whose the order is, the list has to have a member that
+ * the entry has recorded. */
+static bool is_list_of_giver(const EtcdMembers *list, const HistoryEntry *e, const MemberIdentity *named) {
+        bool any_recorded = false;
+
+        if (!is_list_of(list, e))
+                return false;
+        if (named->member_id != 0 || named->cluster_id != list->cluster_id)
+                return true;
+
+        FOREACH_ITEM (host, e, hosts) {
+                if (!host->member || host->identity.member_id == 0)
+                        continue;
+                if (etcd_members_find_id(list, host->identity.member_id))
+                        return true;
+                any_recorded = true;
+        }
+        return !any_recorded;
+}
+
+/* ---- the host ---- */
+
+/* Returns whether the peer's initial-cluster has a member of the cluster that went on without it, then or now. */
+static bool is_configured_with_giver(const Peer *p, const EntryHost *self) {
+        _cleanup_strv_ char **configured = peer_configured_members(p);
+        _cleanup_(history_entry_done) HistoryEntry then = {};
+        const History *offer = &p->source->history;
+
+        (void) (history_get(offer, history_missed_by(offer, self), &then) < 0);
+        STRV_FOREACH (address, configured)
+                if (entry_has_member(&then, *address) || entry_has_member(&offer->last, *address))
+                        return true;
+        return false;
+}
+
+/* A copy of the cluster may have its ID, so the cluster's ID alone needs more evidence. */
+static bool has_named_member(const Peer *p, const EntryHost *self) {
+        if (!identity_matches(&self->identity, &p->facts.identity))
+                return false;
+        return self->identity.member_id != 0 || self->abandoned || is_configured_with_giver(p, self);
+}
+
+static bool has_data(const Peer *p) {
+        return streq(p->facts.data_directory.state, "in-use");
+}
+
+/* A job that has locked the host may have given it other data, and an interrupted order may have moved the data. */
+static bool is_in_hands_of_job(const Peer *p) {
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+        if (p->facts.lock.job)
+                return history_find_job(&p->source->history, p->facts.lock.job, 0, &entry) > 0;
+        return p->status.state.failure && !has_data(p);
+}
+
+static bool is_stranger(const Peer *p, const EntryHost *self) {
+        const HistoryEntry *last = &p->source->history.last;
+
+        if (p->facts.cluster_id && !streq(p->facts.cluster_id, last->cluster_id))
+                return true;
+        if (!has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p))
+                return false;
+        return !is_configured_with_giver(p, self);
+}
+
+/* etcd may still list a member of an abandoned side. That member's own files tell to which side it belongs. */
+static bool is_member_again(const Peer *p, const EntryHost *self, const EtcdMembers *list) {
+        if (!list || !etcd_members_find_address(list, self->address))
+                return false;
+        if (!self->abandoned)
+                return true;
+        return p->facts.identity.cluster_id == list->cluster_id && is_configured_with_giver(p, self);
+}
+
+/* ---- the verdict ---- */
+
+/* A member that could serve beside the cluster is one side of a split. etcd keeps out one that it has removed. */
+static OrderVerdict judge_without_order(const Exchange *x, const Peer *p, const EntryHost *self,
+                                        const EtcdMembers *list) {
+        if (!has_data(p) || peer_is_switched_off(p))
+                return ORDER_VOID;
+        if (!list)
+                return peer_was_reported(x, p, self) ? ORDER_HELD : ORDER_WAITS;
+        if (self->left_out || (p->facts.identity.cluster_id != 0 && p->facts.identity.cluster_id != list->cluster_id))
+                return ORDER_HELD;
+        return ORDER_UNPROVEN;
+}
+
+static OrderVerdict judge_former_member(Exchange *x, const Peer *p, const EntryHost *self) {
+        const HistoryEntry *last = &p->source->history.last;
+        _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+        bool named;
+
+        if (is_stranger(p, self))
+                return ORDER_STRANGER;
+
+        list = exchange_ask_members(x, last);
+        if (is_member_again(p, self, list))
+                return ORDER_VOID;
+
+        /* The job that abandons a side is still running, and the side that stays may be unable to serve until then. */
+        if (self->abandoned && streq(self->left_by, x->job))
+                return ORDER_DUE;
+
+        named = has_named_member(p, self) || is_in_hands_of_job(p);
+        if (!named || !exchange_awaits(x, &p->source->history, self) ||
+            (list && !is_list_of_giver(list, last, &self->identity)))
+                return judge_without_order(x, p, self, list);
+
+        if (self->abandoned && list)
+                return ORDER_DUE;
+        if (peer_may_be_in_use(x, p, self))
+                return ORDER_HELD;
+        return list ? ORDER_DUE : ORDER_WAITS;
+}
+
+/* The order to a member that stays is to take the present members into its files. */
+static OrderVerdict judge_member(Exchange *x, const Peer *p, const EntryHost *self) {
+        const HistoryEntry *last = &p->source->history.last;
+        _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+        const MemberIdentity *data = &p->facts.identity;
+
+        if (self->identity.member_id == 0 || data->member_id != self->identity.member_id ||
+            !exchange_awaits(x, &p->source->history, self))
+                return ORDER_VOID;
+
+        list = exchange_ask_members(x, last);
+        if (!list)
+                return ORDER_WAITS;
+        if (list->cluster_id != data->cluster_id || !etcd_members_find_id(list, data->member_id))
+                return ORDER_VOID;
+        return is_list_of(list, last) && has_members_of(list, last) ? ORDER_DUE : ORDER_VOID;
+}
+
+/* Returns the number of the first entry of its source that the peer has not caught up with. */
+static unsigned first_missed(const Peer *p) {
+        unsigned next = history_common(&p->source->history, &p->history) + 1, behind = p->status.state.behind;
+
+        return behind > 0 && behind < next ? behind : next;
+}
+
+void peer_judge_order(Exchange *x, Peer *p) {
+        const History *offer = &p->source->history;
+        const EntryHost *self = peer_in_entry(p, &offer->last);
+        const EntryMark *changed = offer->last.changed;
+
+        if (!self || history_missed_by(offer, self) < first_missed(p) || (p->old && !exchange_awaits(x, offer, self)))
+                return;
+
+        p->expelled = self->left_by;
+        if (p->source == p && p->status.verdict)
+                p->verdict = verdict_from_string(p->status.verdict);
+        else if (self->left_by)
+                p->verdict = judge_former_member(x, p, self);
+        else if (self->member && changed && changed->number >= first_missed(p))
+                p->verdict = judge_member(x, p, self);
+
+        /* Release 1.2.0 would take the entries themselves for an order. */
+        if (p->expelled && !p->status.heeds_verdicts && verdict_ends_order(p->verdict))
+                p->spared = true;
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "tell.h"
+
+#include <systemd/sd-bus.h>
+
+#include "basic/event.h"
+#include "basic/fs.h"
+#include "disk/outbox.h"
+#include "engine/member-stop.h"
+#include "inspect/checks/check.h"
+
+/* The first line of the text is a mail's subject. */
+static void tell(EventKind kind, const char *job, const char *address, char *owned_text) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        const char *event = kind == EVENT_MEMBER_STOPPED ? "member-stopped" : "host-returned";
+        _cleanup_free_ char *text = owned_text;
+
+        if (!text)
+                return;
+
+        log_event(kind, LOG_WARNING, &(EventContext){ .job = job, .host = address }, "%s", text);
+        if (outbox_put(&(Notification){ .event = event, .text = text }, NULL) > 0 && sd_bus_open_system(&bus) >= 0)
+                (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL, NULL,
+                                          "ss", OUTBOX_UNIT, "replace");
+}
+
+/* Returns "job ID (KIND, requested by USER on HOST)". */
+static char *name_job(const History *h, const char *job) {
+        _cleanup_(history_entry_done) HistoryEntry e = {};
+
+        if (history_find_job(h, job, 0, &e) <= 0 || !streq(e.job, job))
+                return format("job %s", job);
+        if (!e.requested_by.user || !e.host)
+                return format("job %s (%s)", job, SHORT(e.kind));
+        return format("job %s (%s, requested by %s on %s)", job, SHORT(e.kind), SHORT(e.requested_by.user), e.host);
+}
+
+static char *advise_on_files(const char *snapshot) {
+        if (!snapshot || path_exists(snapshot) <= 0)
+                return strdup("");
+        return format("\nTo put its previous files back, run on that host: tar -C %s/files -c . | tar -C / -x "
+                      "--no-overwrite-dir",
+                      snapshot);
+}
+
+static const char *find_retired_data(const HostFacts *facts, const char *job) {
+        FOREACH_ITEM (folder, facts, set_aside)
+                if (streq(folder->job, job) && folder->path && strstr(folder->path, "." MEMBER_RETIRE_STEP))
+                        return folder->path;
+        return NULL;
+}
+
+void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *snapshot) {
+        _cleanup_free_ char *job = name_job(h, host->left_by), *files = advise_on_files(snapshot);
+        const char *aside = shell_word(find_retired_data(facts, host->left_by), NULL);
+        const char *suffix = aside ? strstr(aside, ".dhetcd-") : NULL;
+        _cleanup_free_ char *kept = strdup(""), *move = strdup("");
+
+        if (!facts->has_config || streq(facts->unit.active_state, "active") || (!suffix && !snapshot))
+                return;
+
+        if (suffix) {
+                free(kept);
+                free(move);
+                kept = format(" The data is kept in %s.", aside);
+                move = format("mv -T %s %.*s && ", aside, (int) (suffix - aside), aside);
+        }
+        if (!job || !files || !kept || !move)
+                return;
+
+        tell(EVENT_MEMBER_STOPPED, host->left_by, host->address,
+             format("%s returned with %s, and its etcd was stopped and disabled.\n"
+                    "This was ordered by %s.%s Restart Deephaven's processes on that host.\n"
+                    "To make it a member again: dhetcd add --move-data-aside %s\n"
+                    "To undo the stop, run on that host: %ssystemctl enable --now --no-block " DH_ETCD_UNIT "%s",
+                    host->address, host->left_out ? "the old cluster's data" : "the data of a removed member", job,
+                    kept, host->address, move, files));
+}
+
+void tell_of_update(const History *h, const char *job, const char *address, const char *snapshot) {
+        _cleanup_free_ char *name = name_job(h, job), *files = advise_on_files(snapshot);
+
+        if (name && files)
+                tell(EVENT_HOST_RETURNED, job, address,
+                     format("%s returned, and its config.yaml and client folders were updated to the present members.\n"
+                            "This was ordered by %s.%s",
+                            address, name, files));
+}
+
+void tell_of_job_end(const History *h, const char *job, const char *address, const char *deed, const char *undo) {
+        _cleanup_free_ char *name = name_job(h, job);
+
+        if (name)
+                tell(EVENT_HOST_RETURNED, job, address,
+                     format("%s returned, and has %s job %s.\nIt was still locked by %s, which had ended without it. "
+                            "%s",
+                            address, deed, job, name, undo ?: "See: dhetcd history"));
+}
+
+void tell_of_unproven_order(const History *h, const EntryHost *host) {
+        _cleanup_free_ char *name = name_job(h, host->left_by);
+
+        if (name)
+                tell(EVENT_HOST_RETURNED, host->left_by, host->address,
+                     format("%s returned with etcd's data, but is no longer a member.\n"
+                            "Nothing was changed, since it is unknown whether this is the member that %s removed.\n"
+                            "To stop it, run on that host: systemctl disable --now " DH_ETCD_UNIT,
+                            host->address, name));
+}

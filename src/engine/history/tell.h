@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Each change of a host outside a job is a warning in the journal, and a notification. */
+
+#include "disk/history/history.h"
+#include "protocol/host-facts.h"
+
+/* `facts` are those of the host afterwards; nothing is told unless they show the stop. `snapshot` has the host's
+ * previous files, and is NULL if it is not on this host. */
+void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *snapshot);
+
+/* A member's files have got the members that the job left. */
+void tell_of_update(const History *h, const char *job, const char *address, const char *snapshot);
+
+/* `deed` says what the host has done about the job that had locked it, and `undo` is a sentence or NULL. */
+void tell_of_job_end(const History *h, const char *job, const char *address, const char *deed, const char *undo);
+
+/* Nothing was changed, and a person has to stop the member. */
+void tell_of_unproven_order(const History *h, const EntryHost *host);
