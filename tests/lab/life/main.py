@@ -24,7 +24,7 @@ def arguments() -> argparse.Namespace:
     add = parser.add_argument
     add("--seed", type=int, default=random.randrange(1, 10**6), help="of the first life; the others count up from it")
     add("--count", type=int, default=1, help="the number of lives (1)")
-    add("--events", type=int, default=16, help="the number of events in each (16)")
+    add("--events", type=int, default=14, help="the number of events in each (14)")
     add("--jobs", type=int, default=1, help="lives side by side (1)")
     add("--replay", metavar="EVENTS", help="these events, as they were printed, instead of a draw")
     add("--shorten", action="store_true", help="cut each wrong life down to its shortest form")
