@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""From 1.0.0 and 1.1.0: what they stored stays usable, and hosts may be upgraded one by one."""
+"""From 1.0.0, 1.1.0 and 1.2.0: what they stored stays usable, and hosts may be upgraded one by one."""
 
+import json
+import re
 import unittest
 
 from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, address, fingerprint, members, states
@@ -54,25 +56,45 @@ class Upgrade(UpgradeCase):
         self.assert_voters(1)
         self.assertEqual(self.key("/when"), f"backed up by {self.release}")
 
-    def assert_contains(self, new, old, where):
-        """All that the release said is said still; more may be."""
-        if isinstance(old, dict):
-            for name, value in old.items():
-                self.assertIn(name, new, where)
-                self.assert_contains(new[name], value, f"{where}.{name}")
-        elif where == "config":
-            self.assertEqual([setting for setting in old if setting not in new], [])
-        elif isinstance(old, list):
-            self.assertEqual(len(new), len(old), where)
-            for one, other in zip(new, old):
-                self.assert_contains(one, other, f"{where}[]")
-        else:
-            self.assertEqual(new, old, where)
-
 
 class UpgradeFrom110(Upgrade):
     release = "1.1.0"
     packages = (release, "present")
+
+
+class UpgradeFrom120(Upgrade):
+    release = "1.2.0"
+    packages = (release, "present")
+
+
+class HistoryOf120(UpgradeCase):
+    seconds = 75
+    release = "1.2.0"
+    packages = (release, "present")
+    lab_options = {"hosts": 3, "members": 2, "keys": 300, "dhetcd": False, "switches": {"ca": "same"}}
+    maxDiff = None
+
+    def test_opens_whole_and_goes_on(self):
+        """dh3 is removed by 1.2.0, and added again after the upgrade: its old entries must not stop it."""
+        self.ok("add", address(3))
+        self.ok("restore", "--yes", self.ask("backup")["job"])
+        self.ok("remove", "--yes", address(3))
+        stored = {host.name: self.ask("history", host=host.name) for host in self.lab.hosts}
+
+        self.upgrade()
+        for host, history in stored.items():
+            self.assert_contains(self.ask("history", host=host), history, host)
+        self.assertNotIn("error", {finding["severity"] for finding in json.loads(
+            self.dhetcd("doctor", "--json=short").stdout)})
+
+        added = self.ask("add", "--move-data-aside", address(3))["job"]
+        for host in self.lab.hosts:
+            host.exec(["systemctl", "start", "dhetcd-recover.service"])
+            said = self.ok("history", host=host.name)
+            for job in (added, *re.findall(r'"job": "(\w+)"', json.dumps(stored["dh1"]))):
+                self.assertIn(job, said, host.name)
+        self.assert_voters(3)
+        self.assert_nothing_left()
 
 
 class UpgradeInRollback(UpgradeCase):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Jobs that 1.1.0 left open, just before and just after their point of no return, are ended by this version. dh2 keeps
-1.1.0 throughout."""
+"""Jobs that 1.1.0 or 1.2.0 left open, just before and just after their point of no return, are ended by this version.
+dh2 keeps the release throughout."""
 
 import unittest
 
@@ -18,7 +18,7 @@ class OpenJobs(KindCase, UpgradeCase):
         return [host for host in self.lab.hosts if host.name != "dh2" and host.init_pid()]
 
     def leave_open(self, point):
-        """The worker of 1.1.0 dies there after the upgrade, so systemd runs the new one to recover the job."""
+        """The release's worker dies there after the upgrade, so systemd runs the new one to recover the job."""
         self.wait_at(f"run.{point}")
         job = self.start(*self.argv)
         self.wait(f"the worker is at {point}",
@@ -54,6 +54,18 @@ class OpenChangesOfMembers(OpenJobs):
 class OpenMaintenance(OpenJobs):
     seconds, kinds = 60, ("defrag", "renew", "restore")
     lab_options = {"hosts": 3, "members": 3, "keys": 300, "dhetcd": False}
+
+
+class OpenChangesOfMembers120(OpenJobs):
+    release = "1.2.0"
+    packages = (release, "present")
+    seconds, kinds, lab_options = 80, OpenChangesOfMembers.kinds, OpenChangesOfMembers.lab_options
+
+
+class OpenMaintenance120(OpenJobs):
+    release = "1.2.0"
+    packages = (release, "present")
+    seconds, kinds, lab_options = 60, OpenMaintenance.kinds, OpenMaintenance.lab_options
 
 
 if __name__ == "__main__":

@@ -67,6 +67,21 @@ class UpgradeCase(LabCase):
         self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
         return json.loads(done.stdout)
 
+    def assert_contains(self, new, old, where):
+        """All that the release said is said still; more may be."""
+        if isinstance(old, dict):
+            for name, value in old.items():
+                self.assertIn(name, new, where)
+                self.assert_contains(new[name], value, f"{where}.{name}")
+        elif where == "config":
+            self.assertEqual([setting for setting in old if setting not in new], [])
+        elif isinstance(old, list):
+            self.assertEqual(len(new), len(old), where)
+            for one, other in zip(new, old):
+                self.assert_contains(one, other, f"{where}[]")
+        else:
+            self.assertEqual(new, old, where)
+
     def listed(self, host="dh1"):
         return {job["job"]: job["state"] for job in self.ask("list", host=host)}
 
