@@ -248,7 +248,8 @@ static bool is_made(const Stage *s) {
 void stage_log_kept(const Call *c, char *const *kept) {
         STRV_FOREACH (path, kept)
                 call_event(c, EVENT_FILE_KEPT, LOG_WARNING,
-                           "%s was changed by somebody else during the job, and keeps that change", *path);
+                           "%s was changed by somebody else during the job, or may have been, and keeps that change",
+                           *path);
 }
 
 /* An account that writes to its own files all the time cannot keep a job from its end: what the cluster needs of them

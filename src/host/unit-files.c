@@ -27,7 +27,7 @@ int unit_files_begin(const Call *c, char **reterr) {
 /* Once: what is changed from then on is somebody else's. */
 static int take_made(const Call *c, const char *step, const void *note, char **reterr) {
         _cleanup_free_ char *path = call_snapshot(c, step);
-        int r = path ? snapshot_take_copy(path, "", host_unit_files, reterr) : -ENOMEM;
+        int r = path ? snapshot_take_in_place(path, host_unit_files, reterr) : -ENOMEM;
 
         return r < 0 && r != -ENOENT ? r : call_forget_note(c, step, &note_kind, reterr);
 }

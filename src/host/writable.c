@@ -47,6 +47,16 @@ static int add_configuration(char ***list, char **reterr) {
         return r;
 }
 
+/* The folders of WritePaths= get what a script has written to their copies. */
+static int add_write_paths(char ***list, const char *paths) {
+        for (size_t n; paths && *paths; paths += n + strspn(paths + n, " ")) {
+                n = strcspn(paths, " ");
+                if (n > 0 && add_writable(list, paths, n) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
 /* What they were in each snapshot of the job. */
 static int add_snapshots(char ***list, const Call *c, char **reterr) {
         _cleanup_free_ char *folder = format("%s/" SNAPSHOTS_FOLDER, c->dir);
@@ -124,6 +134,12 @@ int call_find_writable(const Call *c, char ***ret, char **reterr) {
         r = add_data(&writable, config);
         if (r < 0)
                 return r;
+
+        if (c->flags & METHOD_SCRIPTS) {
+                r = add_write_paths(&writable, config->script_write_paths);
+                if (r < 0)
+                        return r;
+        }
 
         r = add_for_method(&writable, c, reterr);
         if (r < 0)

@@ -15,7 +15,8 @@ typedef enum MethodFlags {
         METHOD_LARGE = 1 << 6,       /* its request may carry a file */
         METHOD_TELLS_ADMIN = 1 << 7, /* its answer is DH_ADMIN_USER, which dhetcdd keeps for the others */
         METHOD_DATA_ONLY = 1 << 8,   /* its unit may write etcd's data, but no configuration */
-        METHOD_UNDOES = 1 << 9, /* ends the job's other calls, and its unit may write whatever the job has changed */
+        METHOD_UNDOES = 1 << 9,   /* ends the job's other calls, and its unit may write whatever the job has changed */
+        METHOD_SCRIPTS = 1 << 10, /* runs a vendor's script on copies, and its unit may write WritePaths= */
 } MethodFlags;
 
 /* What dhetcdd keeps of a job, and does itself, at once: src/dhetcdd. */
@@ -55,8 +56,8 @@ typedef enum MethodFlags {
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(Settings, settings, 0)                                                                                       \
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
-        X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                            \
-        X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
+        X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_SCRIPTS)                           \
+        X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_SCRIPTS)                               \
         X(Configure, configure, METHOD_DOES)                                                                           \
         X(Enable, enable, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
         X(PrepareDataDirectory, prepare_data_directory,                                                                \
@@ -64,7 +65,7 @@ typedef enum MethodFlags {
         X(FillDataDirectory, fill_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_DATA_ONLY)     \
         X(OwnDataDirectory, own_data_directory, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_DATA_ONLY)       \
         X(Defragment, defragment, METHOD_DOES | METHOD_REPLAYED)                                                       \
-        X(Renew, renew, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                  \
+        X(Renew, renew, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_SCRIPTS)                                 \
         X(CheckRestore, check_restore, METHOD_INSPECTS)                                                                \
         X(Restore, restore, METHOD_DOES | METHOD_ADMIN)                                                                \
         X(TryMember, try_member, METHOD_DOES | METHOD_ADMIN | METHOD_DATA_ONLY)                                        \

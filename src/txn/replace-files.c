@@ -33,7 +33,8 @@ typedef struct Change {
         Difference *items;
         size_t n;
         bool undo;
-        char ***kept; /* paths that are left alone; without it, and no undo, nothing may be */
+        bool in_place; /* the change was not made on copies, so others may have had a part in it */
+        char ***kept;  /* paths that are left alone; without it, and no undo, nothing may be */
         int changed;
 
         char *dir; /* the directory that is worked in, open */
@@ -175,6 +176,22 @@ static int keep_path(Change *c, const char *path) {
         return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
 }
 
+/* A new file is the change's own if it is named like the vendor's unit, or if the snapshot has it, or its folder, as a
+ * root that was yet to be made. Anybody makes the folder of a unit's drop-ins, though. */
+static bool may_be_foreign(const Change *c, const Difference *d) {
+        const char *path = (d->to ?: d->from)->path;
+
+        if (!c->in_place || d->to || !S_ISREG(d->from->st.st_mode))
+                return false;
+        if (strncmp(strrchr(path, '/'), "/dh-etcd", strlen("/dh-etcd")) == 0)
+                return false;
+
+        for (const TreeEntry *e = c->to->entries; e < c->to->entries + c->to->n; e++)
+                if (!tree_is_there(e) && path_is_below(path, e->path))
+                        return strstr(path, ".service.d/");
+        return true;
+}
+
 /* Returns 1 if the entries below the path must be removed first. */
 static int change_path(Change *c, const Difference *d, char **reterr) {
         const char *path = (d->to ?: d->from)->path, *name = strrchr(path, '/') + 1;
@@ -194,6 +211,8 @@ static int change_path(Change *c, const Difference *d, char **reterr) {
                 return 0;
         if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to))
                 return c->undo || c->kept ? keep_path(c, path) : fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
+        if (may_be_foreign(c, d))
+                return keep_path(c, path);
 
         r = make_it(c, name, &now, d->to);
         if (r == -ENOTEMPTY)
@@ -364,11 +383,17 @@ int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, voi
 
 int snapshot_undo(const char *path, char ***kept, char **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .undo = true, .kept = kept };
-        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path), *note = NULL;
         int r = made ? load_change(&c, path, reterr) : -ENOMEM, changed;
+        char digest[DIGEST_HEX_SIZE];
 
         if (r < 0)
                 return r == -ENOENT ? 0 : r;
+        r = snapshot_describe(made, digest, &note, reterr);
+        if (r < 0)
+                return r;
+
+        c.in_place = streq(note, SNAPSHOT_IN_PLACE);
         changed = change_all(&c, reterr);
         if (changed < 0)
                 return changed;

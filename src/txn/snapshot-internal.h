@@ -3,6 +3,7 @@
 
 #include "tree.h"
 
+#define SNAPSHOT_IN_PLACE "in place" /* the note of a SNAPSHOT.made that was taken of the roots themselves */
 #define SNAPSHOT_FILES "files"
 
 /* Loads the entries of a snapshot. *ret_roots (may be NULL) is a string vector. A content that is damaged is noticed

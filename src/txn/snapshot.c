@@ -253,7 +253,7 @@ int snapshot_take(const char *path, char *const *roots, const char *note, char r
         return store_snapshot(path, "", roots, note, ret_digest, reterr);
 }
 
-int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) {
+static int store_made(const char *path, const char *at, char *const *roots, const char *note, char **reterr) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         _cleanup_(snapshot_info_done) SnapshotInfo info = {};
         char digest[DIGEST_HEX_SIZE];
@@ -266,7 +266,15 @@ int snapshot_take_copy(const char *path, const char *at, char *const *roots, cha
         if (r < 0)
                 return r;
 
-        return store_snapshot(made, at, roots ?: info.roots, NULL, digest, reterr);
+        return store_snapshot(made, at, roots ?: info.roots, note, digest, reterr);
+}
+
+int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) {
+        return store_made(path, at, roots, /* note= */ NULL, reterr);
+}
+
+int snapshot_take_in_place(const char *path, char *const *roots, char **reterr) {
+        return store_made(path, "", roots, SNAPSHOT_IN_PLACE, reterr);
 }
 
 int snapshot_copy(const char *path, const char *to, char **reterr) {

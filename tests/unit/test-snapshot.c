@@ -127,6 +127,21 @@ static void make_three(void) {
         change_three();
 }
 
+static void test_new_files_in_place(void **state) {
+        _cleanup_strv_ char **kept = NULL;
+        char digest[DIGEST_HEX_SIZE];
+
+        take("before", digest);
+        put("tree/a/report", "anybody's", 0600, 7);
+        put("tree/a/dh-etcd.env", "the script's", 0600, 7);
+        assert_int_equal(snapshot_take_in_place(in_store("before"), NULL, NULL), 1);
+
+        assert_true(snapshot_undo(in_store("before"), &kept, NULL) > 0);
+        assert_int_equal(strv_length(kept), 1);
+        assert_int_equal(path_exists(at("tree/a/report")), 1);
+        assert_int_equal(path_exists(at("tree/a/dh-etcd.env")), 0);
+}
+
 /* What others change meanwhile is theirs. */
 static void test_changed_by_others(void **state) {
         char digest[DIGEST_HEX_SIZE], changed[DIGEST_HEX_SIZE];
@@ -581,6 +596,7 @@ int main(void) {
                 test(test_undo_preview),
                 test(test_change_and_undo),
                 test(test_changed_by_others),
+                test(test_new_files_in_place),
                 test(test_written_all_the_time),
                 test(test_several),
                 test(test_immutable),

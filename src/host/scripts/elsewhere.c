@@ -4,6 +4,7 @@
 
 #include <assert.h>
 #include <glob.h>
+#include <inttypes.h>
 #include <sys/stat.h>
 
 #include "basic/error.h"
@@ -13,6 +14,7 @@
 #include "basic/untrusted-path.h"
 #include "disk/data-path.h"
 #include "disk/roots.h"
+#include "host/stage.h"
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
@@ -215,12 +217,12 @@ static int record_result(const Call *c, const char *step, const void *record, ch
                 if (strv_append(&roots, *root) < 0)
                         return -ENOMEM;
 
-        /* Unit files that the snapshot lacks are new, and the undo removes them. */
+        /* Unit files that the snapshot lacks are new. */
         r = note->units ? add_unit_files(&roots) : 0;
         if (r < 0)
                 return r;
 
-        r = snapshot_take_copy(path, "", roots, reterr);
+        r = snapshot_take_in_place(path, roots, reterr);
         if (r < 0)
                 return r;
 
@@ -229,4 +231,40 @@ static int record_result(const Call *c, const char *step, const void *record, ch
 
 int elsewhere_end(const Call *c, char **reterr) {
         return call_each_note(c, &note_kind, record_result, reterr);
+}
+
+/* Each run of a script has its own snapshot, and the undo goes through them backwards. */
+int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char **ret_snapshot, char **reterr) {
+        _cleanup_free_ char *path = format("%s/" SNAPSHOTS_FOLDER "/%s.%" PRIu64, c->dir, c->step, now_real());
+        char digest[DIGEST_HEX_SIZE];
+        int r;
+
+        assert(folders);
+
+        if (!path)
+                return -ENOMEM;
+
+        r = snapshot_take(path, folders, /* note= */ NULL, digest, reterr);
+        if (r < 0)
+                return r;
+
+        r = remove_tree(copies);
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be removed: %s", copies, strerror(-r));
+
+        *ret_snapshot = TAKE_PTR(path);
+        return snapshot_copy(*ret_snapshot, copies, reterr);
+}
+
+int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, char **reterr) {
+        _cleanup_strv_ char **kept = NULL;
+        int r;
+
+        r = snapshot_take_copy(snapshot, copies, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = snapshot_change(snapshot, &kept, reterr);
+        stage_log_kept(c, kept);
+        return r < 0 ? r : 0;
 }

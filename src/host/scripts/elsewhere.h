@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a script changes on the host itself instead of on copies: the paths of WritePaths=, and what the script that
- * enables dh-etcd may write. These paths have a snapshot of their own beside the step's, and are undone with it. */
+/* What a script changes outside etcd's configuration: the paths of WritePaths=, and what the script that enables
+ * dh-etcd may write. These paths have a snapshot of their own beside the step's, and are undone with it. Only a copy
+ * tells a script's changes from those of others, so a script gets copies of the folders, unless systemd must see what
+ * it writes. */
 
 #include "basic/config.h"
 #include "host/method.h"
@@ -21,3 +23,8 @@ int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr
 
 /* Records what the script has made of the paths, also for an earlier one that was interrupted. */
 int elsewhere_end(const Call *c, char **reterr) _must_check_;
+
+/* The first takes a snapshot of the folders and copies it for a script. The second applies the script's changes. */
+int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char **ret_snapshot,
+                   char **reterr) _must_check_;
+int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, char **reterr) _must_check_;

@@ -87,6 +87,8 @@ typedef struct Surroundings {
         char *work, *copies;
         char **copied;    /* the paths of CopyPaths= */
         char **elsewhere; /* see elsewhere.h */
+        char **folders;   /* those of these paths of which it gets copies */
+        char *folder_copies, *folder_snapshot;
         char **writable;
 } Surroundings;
 
@@ -95,6 +97,9 @@ static void surroundings_done(Surroundings *around) {
         free(around->copies);
         strv_free(around->copied);
         strv_free(around->elsewhere);
+        strv_free(around->folders);
+        free(around->folder_copies);
+        free(around->folder_snapshot);
         strv_free(around->writable);
 }
 
@@ -113,6 +118,10 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
         /* The script may go on as another account, which could not enter dhetcd's own folders. */
         if (strv_append(&binds, around->work) < 0 || strv_append(&binds, WORKING_DIRECTORY) < 0)
                 return -ENOMEM;
+
+        r = add_copies(&binds, around->folder_copies, around->folders);
+        if (r < 0)
+                return r;
 
         r = add_copies(&binds, around->copies, around->copied);
         if (r < 0)
@@ -225,6 +234,24 @@ static int make_work_folder(const Script *s, const char *path, char **reterr) {
         return s->package ? package_copy(s->package, package, 0644, reterr) : 0;
 }
 
+static int copy_folders(const Call *c, Surroundings *around, char **reterr) {
+        _cleanup_strv_ char **others = NULL;
+
+        STRV_FOREACH (path, around->elsewhere)
+                if (strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path) < 0)
+                        return -ENOMEM;
+        if (!around->folders)
+                return 0;
+
+        strv_free(around->elsewhere);
+        around->elsewhere = TAKE_PTR(others);
+        around->folder_copies = format("%s/.write-paths", around->copies);
+        if (!around->folder_copies)
+                return -ENOMEM;
+
+        return elsewhere_copy(c, around->folders, around->folder_copies, &around->folder_snapshot, reterr);
+}
+
 static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, char **reterr) {
         int r;
 
@@ -242,6 +269,10 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
                 return r;
 
         r = find_writable(s, config, around, reterr);
+        if (r < 0)
+                return r;
+
+        r = s->stage ? copy_folders(c, around, reterr) : 0;
         if (r < 0)
                 return r;
 
@@ -326,5 +357,8 @@ int script_run(const Call *c, const Script *s, char **reterr) {
         r = run_unit(c, s, config, unit, &around, reterr);
         if (around.elsewhere)
                 RET_GATHER(r, elsewhere_end(c, r < 0 ? NULL : reterr));
-        return r;
+        if (r < 0 || !around.folders)
+                return r;
+
+        return elsewhere_replace(c, around.folder_snapshot, around.folder_copies, reterr);
 }
