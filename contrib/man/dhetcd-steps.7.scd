@@ -40,6 +40,13 @@ that change, and the journal names it.
 *dhetcd rollback* undoes a finished addition in the same way. It runs the checks before, on the files as the undo would leave
 them, and again before it unlocks the hosts. If a check newly fails then, the job ends as failed, and names it.
 
+## etcd's account
+
+etcd's account is the *User=* of _dh-etcd.service_, with its *Group=* and *SupplementaryGroups=*, drop-ins included. On a host
+that has no unit yet, it is the owner of config.yaml, unless that is root or DH_ADMIN_USER; then it is the user _etcd_. If the
+unit that the vendor's script installs has another user, that user gets the data directory, and a script that has failed is run
+once more.
+
 ## Units that depend on etcd
 
 systemd stops a unit with *Requires=*, *BindsTo=* or *PartOf=dh-etcd.service* whenever it stops etcd. The plan and the first step of
@@ -101,7 +108,8 @@ stopped where the member is removed. While a job has a member stopped, nobody el
 
 *start*: "enable_dh_etcd_systemd.sh" on the new node
 	The script runs on the host itself, and can write only unit files and _/etc/etcd/dh_. A rollback restores the unit files
-	that have "etcd" in their name. etcd is ready only once it has its data. As long as data arrives, the job waits up to
+	that have "etcd" in their name, and removes new ones that begin with "dh-etcd". Drop-ins and files in _/etc/etcd/dh_ that have
+	appeared meanwhile may be anybody's, so it keeps and reports them. etcd is ready only once it has its data. As long as data arrives, the job waits up to
 	*SyncTimeoutSec=*, even if the script has given up, and suspends the unit's *TimeoutStartSec=*. Undo: etcd is stopped and
 	disabled, the old files are restored, and etcd's data is moved aside, not deleted. _/var/lib/etcd/dh_ is kept for that
 	data, even if the job created it.
@@ -291,7 +299,7 @@ Files that the settings name are copied too: the keys of _auth-token: jwt_, and 
 up to 8 files and 640 KiB. A file keeps its path if that is below _/etc/etcd/dh/latest_ and unused. If the node already has
 the same file outside _/etc/etcd/dh_, that file is used. Otherwise the copy is _/etc/etcd/dh/latest/shared.KEY_. A copy
 belongs to etcd, has mode 0600, and is removed by a rollback. Only the first 12 digits of its SHA-256 are ever shown. A file
-whose owner, group and mode do not let the user etcd read it is refused.
+whose owner, group and mode do not let etcd's account read it is refused.
 
 # TRUST
 

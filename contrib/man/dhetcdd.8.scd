@@ -34,7 +34,7 @@ each call, in a sandboxed transient unit:
 
 *dhetcd-survey-*_PID_*.service*
 	Tries the client folders and the peer ports for the checks of *dhetcd-doctor*(1), in a sandbox that can write none of the
-	host's files. Each client folder is read and tried as its owner, and the peer ports as the user _etcd_. On a new node it
+	host's files. Each client folder is read and tried as its owner, and the peer ports as etcd's account. On a new node it
 	listens on both ports of etcd for up to 7 seconds during the preflight.
 
 *dhetcd-users-*_PID_*.service*, *dhetcd-users-private-*_PID_*.service*
@@ -50,7 +50,7 @@ each call, in a sandboxed transient unit:
 	Runs as the user of *dh-etcd* while that is stopped, and defragments a copy of its database.
 
 *dhetcd-etcd-election.service*
-	With *EarlyElection=yes*: runs as the user _etcd_ while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
+	With *EarlyElection=yes*: runs as etcd's account while the only member of a cluster is restarted, and shortens its wait for an election; see *trust-new-ca* in
 	*dhetcd-steps*(7).
 
 When one of these units fails, the message has its status, such as _217/USER_, and its last line in that host's journal; of a vendor's

@@ -14,6 +14,7 @@ basic_sources = files(
   'record-array.c',
   'record.c',
   'replaceable.c',
+  'service-account.c',
   'string-util.c',
   'text-diff.c',
   'threads.c',

@@ -26,12 +26,13 @@ static void content_done(Content *c) {
 }
 
 /* Whether this host has the file already, where the members have it, outside of what jobs change. */
-static bool is_provided(const Stage *s, const char *path, const Content *wanted) {
+static bool is_provided(const Stage *s, const ServiceAccount *etcd, const char *path, const Content *wanted) {
         _cleanup_(content_done) Content present = {};
         _cleanup_free_ char *copy = NULL;
         char *data;
 
-        if (stage_path(s, path, &copy, NULL) != -EXDEV || settings_file_read(path, &data, &present.size, NULL) < 0)
+        if (stage_path(s, path, &copy, NULL) != -EXDEV ||
+            settings_file_read(etcd, path, &data, &present.size, NULL) < 0)
                 return false;
         present.data = data;
         return present.size == wanted->size && memcmp(present.data, wanted->data, wanted->size) == 0;
@@ -54,20 +55,25 @@ static char *copy_of_same_path(const Stage *s, const char *config_dir, const cha
 static int place_file(const Call *c, const Stage *s, const SettingsAnswer *settings, json_t *values, const char *id,
                       const char *path, char **reterr) {
         const char *encoded = json_get_string(settings->files, id);
-        _cleanup_free_ char *config_dir = NULL, *copy = NULL;
+        _cleanup_free_ char *config = NULL, *config_dir = NULL, *copy = NULL, *why = NULL;
         _cleanup_(content_done) Content content = {};
+        ServiceAccount etcd;
         int r;
 
         if (!encoded || id[strspn(id, CONFIG_KEY_CHARACTERS ".")] != '\0' ||
             base64_decode(encoded, &content.data, &content.size) < 0)
                 return fail(reterr, -ENOENT, "the members' file %s (setting %s) could not be fetched", SHORT(path),
                             SHORT(id));
-        if (is_provided(s, path, &content))
-                return 0;
 
-        r = admin_user_need_etcd(&c->admin, reterr);
+        r = stage_path(s, DH_ETCD_CONFIG, &config, reterr);
         if (r < 0)
                 return r;
+        r = etcd_account_find(c, config, &etcd, &why);
+        if (is_provided(s, r >= 0 ? &etcd : NULL, path, &content))
+                return 0;
+        if (r < 0)
+                return fail(reterr, r, "%s", error_text(why, r));
+
         r = stage_path(s, DH_ETCD_LATEST, &config_dir, reterr);
         if (r < 0)
                 return r;
@@ -83,7 +89,7 @@ static int place_file(const Call *c, const Stage *s, const SettingsAnswer *setti
                         return r;
         }
 
-        r = write_file_durable(copy, content.data, content.size, 0600, c->admin.etcd_uid, c->admin.gid);
+        r = write_file_durable(copy, content.data, content.size, 0600, etcd.uid, c->admin.gid);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be written: %s", copy, strerror(-r));
         return 0;

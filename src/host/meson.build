@@ -7,6 +7,7 @@ host_sources = files(
   'defrag-copy.c',
   'dhetcd-host.c',
   'edit-config.c',
+  'etcd-account.c',
   'member.c',
   'method.c',
   'outline.c',

@@ -4,6 +4,7 @@
 /* The shared settings of config.yaml (deephaven/yaml/config-settings.h) on their way from a member to a new node. The
  * method Settings answers { "values": SETTINGS, "files": { ID: Base64 } }; Unpack takes that as "settings". */
 
+#include "etcd-account.h"
 #include "protocol/host-facts.h"
 #include "stage.h"
 
@@ -12,11 +13,12 @@
 /* ---- read-settings.c ---- */
 
 /* Sets the facts config.all_settings and config.settings_error. */
-void settings_add_facts(HostFacts *facts, const char *config_text, size_t size);
+void settings_add_facts(HostFacts *facts, const UnitState *unit, const char *config_text, size_t size);
 
-/* Reads a file that config.yaml names. config.yaml belongs to the user etcd, so a file that this user may not read is
- * refused: root would otherwise fetch any secret for that user. */
-int settings_file_read(const char *path, char **ret, size_t *ret_size, char **reterr) _must_check_;
+/* Reads a file that config.yaml names. Unless only root can change config.yaml, a file that etcd may not read is
+ * refused: root would otherwise fetch any secret for that account. `etcd` is NULL if the account does not exist. */
+int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret, size_t *ret_size,
+                       char **reterr) _must_check_;
 
 /* ---- adopt-settings.c ---- */
 

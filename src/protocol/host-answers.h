@@ -32,7 +32,7 @@ typedef struct AdminUserAnswer {
         Pool *pool;
         const char *user;
         unsigned uid, gid;
-        int64_t etcd_uid; /* -1 if the user etcd does not exist */
+        int64_t etcd_uid; /* -1 if etcd's account does not exist */
 } AdminUserAnswer;
 DECLARE_RECORD(AdminUserAnswer, admin_user_answer);
 

@@ -128,6 +128,8 @@ typedef struct HostFacts {
         struct { /* dh-etcd, in systemd's words */
                 const char *load_state, *active_state, *sub_state, *unit_file_state, *invocation_id;
                 const char *program;              /* that it starts */
+                const char *user;                 /* the name of its User=; NULL: unknown, as from dhetcd 1.2 */
+                bool user_changed;                /* it was started as another user, and still runs */
                 bool job;                         /* one is queued, or under way */
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
                 uint64_t served_usec;             /* how long it was active before it exited by itself with status 0 */
@@ -149,8 +151,8 @@ typedef struct HostFacts {
                 bool nightly; /* dhetcd-backup.timer is enabled */
         } backup;
         const NightFacts *nights; /* NULL from dhetcd 1.1 */
-        int64_t etcd_uid;
-        OwnerFacts *data_owners; /* one entry of each owner */
+        int64_t etcd_uid;         /* of unit.user */
+        OwnerFacts *data_owners;  /* one entry of each owner */
         size_t n_data_owners;
         struct {
                 int64_t uid, gid; /* of /var/lib/etcd/dh */

@@ -82,6 +82,8 @@ DEFINE_RECORD(SurveyRequest, survey_request,
         FIELD(configure),
         FIELD(etcd),
         FIELD(etcd_user),
+        FIELD(etcd_group),
+        FIELD(etcd_groups, .empty = EMPTY_OMIT),
         FIELD(after_undo, .empty = EMPTY_OMIT),
         FIELD(package, .empty = EMPTY_OMIT),
         FIELD(cnf, .empty = EMPTY_OMIT));

@@ -133,6 +133,8 @@ typedef struct SurveyRequest {
         const json_t *configure; /* a ConfigureRequest, from which the method derives clients.future */
         const char *etcd;        /* the path of the program */
         const char *etcd_user;   /* who tries the peers by TLS; the method takes it from etcd's unit. NULL: etcd */
+        const char *etcd_group;
+        char *const *etcd_groups;
         bool package, cnf;
         bool after_undo; /* the client folders are tried as the undo of the job would leave them */
 } SurveyRequest;

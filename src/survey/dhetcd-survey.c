@@ -22,7 +22,7 @@
 
 #define ENTRIES_MAX 4096U
 
-static const Account nobody = { 65534, 65534 };
+static const Account nobody = { .uid = 65534, .gid = 65534 };
 
 /* A folder counts as its owner's; one of root's as that of the owner of its endpoints. Fails without that file. */
 static int find_owner(const char *folder, Account *ret) {
@@ -136,7 +136,7 @@ static bool has_peers(const SurveyRequest *request, bool tls) {
 }
 
 static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
-        const struct passwd *etcd;
+        ServiceAccount etcd;
         int r;
 
         if (request->n_peers > SURVEY_PEERS_MAX)
@@ -150,11 +150,11 @@ static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answe
         if (!has_peers(request, /* tls= */ true))
                 return 0;
 
-        etcd = find_user(request->etcd_user ?: "etcd");
-        if (!etcd)
+        if (service_account_find(request->etcd_user ?: "etcd", request->etcd_group, request->etcd_groups, &etcd, NULL) <
+            0)
                 return answer_add_failure(answer, "the peer ports", -ESRCH, "the user that etcd runs as was not found");
 
-        return tasks_start(tasks, "the peer ports", (Account){ etcd->pw_uid, etcd->pw_gid }, survey_peers_by_tls,
+        return tasks_start(tasks, "the peer ports", (Account){ etcd.uid, etcd.gid, &etcd }, survey_peers_by_tls,
                            request);
 }
 
@@ -258,6 +258,8 @@ static int survey_trial_etcd(const TrialInput *input, TrialAnswer *answer) {
                 .n_peers = input->peer_url ? 1 : 0,
                 .clients = input->request.clients ? &folders : NULL,
                 .etcd_user = input->user,
+                .etcd_group = input->group,
+                .etcd_groups = input->groups,
         };
 
         if (!found)

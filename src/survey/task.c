@@ -46,7 +46,7 @@ int account_of_path(const char *path, Account *ret) {
         if (S_ISLNK(st.st_mode) && st.st_uid == 0 && stat(path, &st) < 0)
                 return -errno;
 
-        *ret = (Account){ st.st_uid, st.st_gid };
+        *ret = (Account){ .uid = st.st_uid, .gid = st.st_gid };
         return 0;
 }
 
@@ -67,6 +67,8 @@ static int become(Account account) {
 
         if (account.uid == 0)
                 return restrict_root();
+        if (account.service)
+                return service_account_become(account.service);
 
         user = getpwuid(account.uid);
         gid = user ? user->pw_gid : account.gid;
@@ -224,10 +226,4 @@ void tasks_done(Tasks *tasks) {
         for (size_t i = 0; i < tasks->n; i++)
                 close(tasks->items[i].output);
         free(tasks->items);
-}
-
-const struct passwd *find_user(const char *user) {
-        if (*user && strspn(user, "0123456789") == strlen(user))
-                return getpwuid((uid_t) strtoul(user, NULL, 10));
-        return getpwnam(user);
 }

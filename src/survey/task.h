@@ -6,11 +6,13 @@
 #include <pwd.h>
 #include <sys/types.h>
 
+#include "basic/service-account.h"
 #include "protocol/host-requests.h"
 
 typedef struct Account {
         uid_t uid;
-        gid_t gid; /* counts only if the name service does not know the user */
+        gid_t gid;                     /* counts only if the name service does not know the user */
+        const ServiceAccount *service; /* has the groups of a unit; NULL: the user's own count */
 } Account;
 
 /* Fills in its part of `answer`. It runs in the task's process. */
@@ -46,6 +48,3 @@ int account_of_path(const char *path, Account *ret) _must_check_;
 
 /* Returns an error's text as one line in the answer's pool, or NULL if `error` is not negative. */
 const char *error_line(SurveyAnswer *answer, int error, const char *why);
-
-/* Looks up the User= of a unit, which is a name or a number. */
-const struct passwd *find_user(const char *user);

@@ -3,7 +3,6 @@
 /* Runs etcd as dh-etcd.service would, and takes systemd's place in waiting for it. */
 
 #include <fcntl.h>
-#include <grp.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
@@ -24,7 +23,6 @@
 
 #define CONFIG_PATH TRIAL_DIR "/config.yaml"
 #define NOTIFY_NAME "dhetcd-trial" /* an abstract socket belongs to its network */
-#define GROUPS_MAX 1024
 #define LOG_SIZE_MAX (4U * 1024U * 1024U)
 #define PAUSE_MSEC 20
 
@@ -34,43 +32,17 @@ void trial_etcd_done(TrialEtcd *etcd) {
         closep(&etcd->log);
 }
 
-static int find_group(const char *name, gid_t *ret) {
-        const struct group *group;
-
-        if (strspn(name, "0123456789") == strlen(name)) {
-                *ret = (gid_t) strtoul(name, NULL, 10);
-                return 0;
-        }
-
-        group = getgrnam(name);
-        if (!group)
-                return -ESRCH;
-
-        *ret = group->gr_gid;
-        return 0;
-}
-
 static int become_etcd(const TrialInput *input, char **reterr) {
-        const struct passwd *user = find_user(input->user);
-        gid_t gid, groups[GROUPS_MAX];
-        int n = GROUPS_MAX;
+        ServiceAccount etcd;
+        int r;
 
-        if (!user)
-                return fail(reterr, -ESRCH, "the user %s was not found", input->user);
+        r = service_account_find(input->user, input->group, input->groups, &etcd, reterr);
+        if (r < 0)
+                return r;
 
-        gid = user->pw_gid;
-        if (input->group && find_group(input->group, &gid) < 0)
-                return fail(reterr, -ESRCH, "the group %s was not found", input->group);
-
-        if (getgrouplist(user->pw_name, gid, groups, &n) < 0)
-                n = GROUPS_MAX;
-        STRV_FOREACH (name, input->groups)
-                if (n < GROUPS_MAX && find_group(*name, groups + n++) < 0)
-                        return fail(reterr, -ESRCH, "the group %s was not found", *name);
-
-        if (setgroups((size_t) n, groups) < 0 || setresgid(gid, gid, gid) < 0 ||
-            setresuid(user->pw_uid, user->pw_uid, user->pw_uid) < 0)
-                return fail(reterr, -errno, "it cannot run as %s: %s", input->user, strerror(errno));
+        r = service_account_become(&etcd);
+        if (r < 0)
+                return fail(reterr, r, "it cannot run as %s: %s", input->user, strerror(-r));
         return 0;
 }
 

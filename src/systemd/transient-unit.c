@@ -105,6 +105,8 @@ static void add_process(Properties *p, const TransientUnit *u) {
         add_usec(p, "RuntimeMaxUSec", u->runtime_max);
 
         add_string(p, "User", u->user);
+        add_string(p, "Group", u->group);
+        add_list(p, "SupplementaryGroups", u->groups);
         add_string(p, "WorkingDirectory", u->working_directory);
         add_item(p, "RuntimeDirectory", u->runtime_directory);
         add_list(p, "Environment", u->environment);

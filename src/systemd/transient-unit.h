@@ -13,8 +13,8 @@
 /* The struct owns nothing. Lists end with NULL. A member that is NULL or 0 leaves systemd's default. */
 typedef struct TransientUnit {
         const char *name, *description, *documentation;
-        /* "oneshot", or NULL for "simple". Never "exec": before systemd 249, PID 1 spins for ever if such a unit starts a
-         * second process just after its main process has ended, and any drop-in may add one. */
+        /* "oneshot", or NULL for "simple". Never "exec": before systemd 249, PID 1 spins for ever if such a unit starts
+         * a second process just after its main process has ended, and any drop-in may add one. */
         const char *type;
 
         const char *const *argv;
@@ -23,8 +23,8 @@ typedef struct TransientUnit {
         int success_status;           /* besides 0; needs a stop_timeout */
         uint64_t start_timeout, stop_timeout, runtime_max;
 
-        const char *user, *working_directory, *runtime_directory;
-        const char *const *environment;
+        const char *user, *group, *working_directory, *runtime_directory;
+        const char *const *groups, *const *environment;
         const char *input, *output; /* files, as unit-io.h makes them; standard error goes to the journal */
 
         const char *binds_to, *before;

@@ -36,6 +36,12 @@ bool unit_has_processes(const UnitState *s) {
         return unit_runs(s) || streq(s->active_state, "deactivating");
 }
 
+const char *unit_user(const UnitState *s) {
+        if (!streq(s->load_state, "loaded") || !s->user)
+                return NULL;
+        return *s->user ? s->user : "root";
+}
+
 /* Reads a variant of a string or of an array; else skips it. */
 static int read_program(sd_bus_message *m, UnitState *s) {
         int r;
@@ -136,6 +142,8 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                         *strings[i].value = strdup(text);
                         return *strings[i].value ? 0 : -ENOMEM;
                 }
+        if (streq(name, "UID"))
+                return sd_bus_message_read(m, "v", "u", &s->uid);
         if (streq(name, "ExecMainStatus"))
                 return sd_bus_message_read(m, "v", "i", &s->exec_main_status);
         if (streq(name, "ExecMainStartTimestamp"))

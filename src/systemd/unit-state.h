@@ -26,6 +26,7 @@ typedef struct UnitState {
         uint64_t left_usec; /* when it last ceased to be active */
         char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
         char *user;         /* of a service: its User=, which is "" for root */
+        uint32_t uid;       /* with which it was started; 0 or UINT32_MAX if it is not running, or runs as root */
         char *group;        /* its Group=, or "" */
         char **groups;      /* its SupplementaryGroups= */
         char *program;      /* of its first ExecStart=; NULL: it has none */
@@ -41,6 +42,9 @@ void unit_state_done(UnitState *s);
 bool unit_runs(const UnitState *s);
 /* Like unit_runs(), but also true while the unit is stopping. */
 bool unit_has_processes(const UnitState *s);
+
+/* Returns the User= of a service, which may be a number, or "root". Returns NULL if there is no such unit. */
+const char *unit_user(const UnitState *s);
 
 /* Reads the unit's state from systemd. Blocks for at most 20 s. */
 int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) _must_check_;

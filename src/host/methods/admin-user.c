@@ -16,7 +16,7 @@
 #include "deephaven/vendor-scripts.h"
 #include "disk/data-path.h"
 #include "host/command.h"
-#include "host/method.h"
+#include "host/etcd-account.h"
 
 #define USERS_TIMEOUT (30 * USEC_PER_SEC)
 #define OUTPUT_SIZE_MAX 16384U
@@ -25,7 +25,7 @@
 /* The output of read-users. The pointers lead into `text`. */
 typedef struct Reading {
         char text[OUTPUT_SIZE_MAX];
-        const char *name, *uid, *gid, *etcd_uid;
+        const char *name, *uid, *gid;
         const char *closed; /* a file or folder that exists, that dh_users has used, and that it could not read */
         bool in_doubt;      /* that file mentions DH_ADMIN_USER, so `name` may be only a default */
 } Reading;
@@ -55,18 +55,12 @@ void admin_user_done(AdminUser *a) {
         free(a->name);
 }
 
-/* Returns 1 if the caller passed an earlier answer; 0 if not, or if there was no user etcd then. */
+/* Returns 1 if the caller passed an earlier answer; 0 if not. */
 static int read_known_admin(const AdminUserAnswer *known, AdminUser *ret) {
-        if (!known || known->etcd_uid < 0)
+        if (!known)
                 return 0;
 
-        *ret = (AdminUser){
-                .name = strdup(known->user),
-                .uid = known->uid,
-                .gid = known->gid,
-                .has_etcd = true,
-                .etcd_uid = (uint32_t) known->etcd_uid,
-        };
+        *ret = (AdminUser){ .name = strdup(known->user), .uid = known->uid, .gid = known->gid };
         return ret->name ? 1 : -ENOMEM;
 }
 
@@ -87,7 +81,7 @@ static bool is_conclusive(const Reading *reading) {
 }
 
 static bool has_ids(const Reading *reading) {
-        return *reading->uid && *reading->gid && *reading->etcd_uid;
+        return *reading->uid && *reading->gid;
 }
 
 /* With a `user`, only the ids are looked up. With `hidden`, the unit may read all but secrets and these paths. */
@@ -106,8 +100,7 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
         ret->name = strsep(&rest, "\n");
         ret->uid = strsep(&rest, "\n");
         ret->gid = strsep(&rest, "\n");
-        ret->etcd_uid = strsep(&rest, "\n");
-        if (!ret->etcd_uid)
+        if (!ret->gid)
                 return fail(reterr, -EBADMSG, "%s cannot be sourced; try: bash -xc 'source %s'", DH_USERS_FILE,
                             DH_USERS_FILE);
 
@@ -136,7 +129,6 @@ static int take_reading(const Reading *reading, AdminUser *ret, char **reterr) {
                 return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, does not exist on this host; see: id %s",
                             reading->name, DH_USERS_FILE, reading->name);
 
-        ret->has_etcd = parse_id(reading->etcd_uid, &ret->etcd_uid) >= 0;
         ret->name = strdup(reading->name);
         return ret->name ? 0 : -ENOMEM;
 }
@@ -258,16 +250,13 @@ int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, c
         return take_reading(&first, ret, reterr);
 }
 
-int admin_user_need_etcd(const AdminUser *a, char **reterr) {
-        return a->has_etcd ? 0 : fail(reterr, -ESRCH, "the user etcd does not exist on this host; install etcd");
-}
-
 int admin_user_run(const Call *c, json_t **ret, char **reterr) {
+        ServiceAccount etcd;
         const AdminUserAnswer answer = {
                 .user = c->admin.name,
                 .uid = c->admin.uid,
                 .gid = c->admin.gid,
-                .etcd_uid = c->admin.has_etcd ? (int64_t) c->admin.etcd_uid : -1,
+                .etcd_uid = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, NULL) < 0 ? -1 : (int64_t) etcd.uid,
         };
 
         *ret = admin_user_answer_write(&answer);

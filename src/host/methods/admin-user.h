@@ -9,17 +9,12 @@
 #include "basic/json-util.h"
 #include "protocol/host-answers.h"
 
-/* DH_ADMIN_USER, as the vendor's dh_users sets it, and the user etcd. */
+/* DH_ADMIN_USER, as the vendor's dh_users sets it. */
 typedef struct AdminUser {
         char *name;
-        uint32_t uid, gid, etcd_uid;
-        bool has_etcd;
+        uint32_t uid, gid;
 } AdminUser;
 
 void admin_user_done(AdminUser *a);
-/* `known` is what this host has answered to AdminUser a moment ago; where it is NULL or incomplete, dh_users is
- * sourced. */
+/* `known` is what this host has answered to AdminUser a moment ago; where it is NULL, dh_users is sourced. */
 int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, char **reterr) _must_check_;
-
-/* Returns -ESRCH if there is no user etcd. */
-int admin_user_need_etcd(const AdminUser *a, char **reterr) _must_check_;

@@ -157,7 +157,7 @@ static const char *package_digest(Pool **pool) {
 
 /* ---- the configuration ---- */
 
-static void add_config_yaml(HostFacts *facts, const ConfigYaml *c) {
+static void add_config_yaml(HostFacts *facts, const UnitState *unit, const ConfigYaml *c) {
         _cleanup_free_ char *text = NULL;
         json_t *settings = NULL;
         size_t size;
@@ -175,7 +175,7 @@ static void add_config_yaml(HostFacts *facts, const ConfigYaml *c) {
                 return;
         if (config_yaml_shared_settings(text, size, &settings, NULL) >= 0)
                 facts->config.settings = pool_take_json(&facts->pool, settings);
-        settings_add_facts(facts, text, size);
+        settings_add_facts(facts, unit, text, size);
 }
 
 static void add_authorities_of(char **pem, const char *path) {
@@ -319,7 +319,7 @@ static void add_config(HostFacts *facts, const UnitState *unit) {
 
         facts->has_config = r >= 0;
         if (r >= 0)
-                add_config_yaml(facts, c);
+                add_config_yaml(facts, unit, c);
         else if (r != -ENOENT)
                 facts->config_error = pool_text(&facts->pool, why ?: strerror(-r));
         add_trust(facts, c);
@@ -533,6 +533,17 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
                 facts->unit.served_usec = u->left_usec - u->ready_usec;
 }
 
+static void add_account(HostFacts *facts, const UnitState *u) {
+        ServiceAccount etcd;
+
+        if (!unit_user(u) || etcd_account_of_unit(u, &etcd, NULL) < 0)
+                return;
+
+        facts->etcd_uid = etcd.uid;
+        facts->unit.user = pool_text(&facts->pool, etcd.name);
+        facts->unit.user_changed = u->uid != 0 && u->uid != UINT32_MAX && u->uid != etcd.uid;
+}
+
 int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         _cleanup_strv_ char **addresses = host_addresses(), **dependents = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
@@ -552,6 +563,7 @@ int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         (void) (set_aside_find(ret) < 0);
         ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
         add_unit(ret, &unit);
+        add_account(ret, &unit);
         if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)
                 ret->unit.dependents = pool_texts(&ret->pool, dependents);
         ret->unit.blocked = path_exists(START_BLOCK_PATH) > 0;

@@ -3,6 +3,7 @@
 /* Enable: the vendor's script installs, enables and starts the dh-etcd unit of a new node. systemd must see what it
  * writes, so it works on the host itself. There it may change the unit's files and etcd's configuration. */
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "basic/error.h"
@@ -10,12 +11,14 @@
 #include "basic/string-util.h"
 #include "deephaven/unpacked.h"
 #include "deephaven/yaml/config-yaml.h"
+#include "disk/data-directory.h"
 #include "host/member.h"
 #include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
 #include "host/unit-files.h"
+#include "own-data-directory.h"
 #include "systemd/unit-state.h"
 
 #define SCRIPT "enable"
@@ -25,8 +28,10 @@
 static char *find_unreadable(const Call *c) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_strv_ char **list = NULL;
+        ServiceAccount etcd;
 
-        if (!c->admin.has_etcd || config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
+        if (etcd_account_find(c, DH_ETCD_CONFIG, &etcd, NULL) < 0 ||
+            config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
                 return NULL;
 
         const char *const paths[] = { (DH_ETCD_CONFIG),
@@ -37,7 +42,7 @@ static char *find_unreadable(const Call *c) {
                                       config->peer.key_file,
                                       config->peer.trusted_ca_file };
         for (size_t i = 0; i < ELEMENTSOF(paths) && !list; i++)
-                if (paths[i] && unpacked_check_readable(paths[i], "/etc", c->admin.etcd_uid, &list) < 0)
+                if (paths[i] && unpacked_check_readable(paths[i], "/etc", etcd.uid, &list) < 0)
                         return NULL;
         return list ? strv_join(list, "; ") : NULL;
 }
@@ -93,14 +98,47 @@ static int run_with_restart(const Call *c, const Script *script, TransferWatch *
         return r;
 }
 
+/* The data directory was made before there was a unit. Returns 1 if it has been given to another account now. */
+static int correct_data_owner(const Call *c, const DataPlace *data, char **reterr) {
+        _cleanup_free_ char *scratch = data_directory_scratch(data->parent, c->job);
+        _cleanup_(unit_state_done) UnitState unit = {};
+        ServiceAccount etcd;
+        struct stat st;
+        int r;
+
+        if (!scratch)
+                return -ENOMEM;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0 || !unit_user(&unit))
+                return r;
+
+        r = etcd_account_of_unit(&unit, &etcd, reterr);
+        if (r < 0)
+                return r;
+
+        /* A rehearsal has its data inside the real data directory. */
+        const char *path = streq(data->path, scratch) ? data->parent : data->path;
+        if (stat(path, &st) < 0 || st.st_uid == etcd.uid)
+                return 0;
+
+        r = data_directory_give(c, path, &etcd, /* noted= */ false, reterr);
+        return r < 0 ? r : 1;
+}
+
 static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
         _cleanup_free_ char *why = NULL;
         uint64_t begun = now_real();
-        int r;
+        int corrected, r;
 
         r = run_with_restart(c, &script, watch, &why);
+        corrected = correct_data_owner(c, &watch->data, reterr);
+        if (corrected < 0)
+                return corrected;
+        if (r < 0 && corrected > 0)
+                r = run_with_restart(c, &script, watch, &why);
         if (r >= 0)
                 return check_readable(c, reterr);
         if (!transfer_goes_on(watch))

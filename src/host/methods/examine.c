@@ -3,7 +3,6 @@
 /* Examine: Describe's facts, and what only a doctor asks for: the newest lines of dh-etcd, the jobs of this host that
  * have not ended, whom the data directory belongs to, what the root client lacks. */
 
-#include <pwd.h>
 #include <sys/stat.h>
 
 #include "basic/config.h"
@@ -91,17 +90,6 @@ static void add_data_parent(HostFacts *facts) {
         facts->data_parent.gid = (int64_t) st.st_gid;
 }
 
-/* Of a user of this host alone: a name service may wait for a network, and we may not. */
-static int64_t etcd_uid(void) {
-        _cleanup_(fclosep) FILE *f = fopen("/etc/passwd", "re");
-        const struct passwd *p;
-
-        while (f && (p = fgetpwent(f)))
-                if (streq(p->pw_name, "etcd"))
-                        return p->pw_uid;
-        return -1;
-}
-
 /* ---- the rest ---- */
 
 static void add_root_client(HostFacts *facts) {
@@ -178,7 +166,6 @@ int examine_run(const Call *c, json_t **ret, char **reterr) {
 
         add_root_client(&facts);
         (void) (client_dates_find(DH_CLIENT_DIR, &facts) < 0);
-        facts.etcd_uid = etcd_uid();
         facts.authority_files =
                 describe_certificates(&facts.pool, config ? config->peer.trusted_ca_file : NULL,
                                       config ? config->client.trusted_ca_file : NULL, &facts.n_authority_files);

@@ -13,7 +13,7 @@
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
 #include "disk/restore-program.h"
-#include "host/method.h"
+#include "host/etcd-account.h"
 #include "host/places.h"
 #include "protocol/job-kind.h"
 #include "systemd/unit-run.h"
@@ -24,10 +24,13 @@
 static int restore_snapshot(const Call *c, const char *data, const char *snapshot, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *program = NULL, *cluster = NULL, *token = NULL;
-        int r = admin_user_need_etcd(&c->admin, reterr);
+        ServiceAccount etcd;
+        int r;
 
-        if (r >= 0)
-                r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
+        r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
+        if (r < 0)
+                return r;
+        r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
         if (r < 0)
                 return r;
         r = restore_program_find(NULL, &program, reterr);
@@ -49,7 +52,7 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
                                               (char *) "--initial-cluster-token", token,
                                               (char *) "--initial-advertise-peer-urls",
                                               config->initial_advertise_peer_urls, NULL },
-                             c->admin.etcd_uid, c->admin.gid, reterr);
+                             etcd.uid, c->admin.gid, reterr);
 }
 
 /* With the snapshot that this host's job "snapshot" saved, or with a copy of what this step has moved aside. */

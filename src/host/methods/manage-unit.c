@@ -20,16 +20,24 @@ static int start_election_unit(const Call *c, char **reterr) {
         const char *const argv[] = { program, "elect", c->request.manage_unit.alone.cluster,
                                      c->request.manage_unit.alone.member, NULL };
         _cleanup_free_ char *own = format(METHOD_UNIT, c->job, c->step, c->method);
+        _cleanup_(unit_state_done) UnitState etcd = {};
+        int r;
 
         if (!own)
                 return -ENOMEM;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &etcd, reterr);
+        if (r < 0)
+                return r;
 
         const TransientUnit u = {
                 .name = ELECTION_UNIT,
                 .description = "Early election of the only etcd member",
                 .argv = argv,
                 .runtime_max = call_timeout(c),
-                .user = "etcd",
+                .user = unit_user(&etcd),
+                .group = etcd.group,
+                .groups = (const char *const *) etcd.groups,
                 .binds_to = own,
                 .log = { .job = c->job, .step = c->step, .host = c->address },
         };

@@ -10,23 +10,26 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
+#include "host/etcd-account.h"
 #include "protocol/method-files.h"
 
 #define CHANGES_MAX 1000U
 
 typedef struct Owners {
         const Call *call;
+        uid_t uid;       /* of etcd */
         json_t *entries; /* path: [uid, gid], of before */
-        bool back;
+        bool back, noted;
 } Owners;
 
 /* What is etcd's already keeps the group that etcd runs with. */
-static gid_t wanted_gid(const Call *c, const char *path, const struct stat *st) {
-        return *path && st->st_uid == c->admin.etcd_uid ? st->st_gid : c->admin.gid;
+static gid_t wanted_gid(const Owners *o, const char *path, const struct stat *st) {
+        return *path && st->st_uid == o->uid ? st->st_gid : o->call->admin.gid;
 }
 
 static json_t *ids_of(const struct stat *st) {
@@ -37,7 +40,9 @@ static json_t *ids_of(const struct stat *st) {
 static int collect(int fd, const char *path, const struct stat *st, void *userdata) {
         Owners *o = userdata;
 
-        if (st->st_uid == o->call->admin.etcd_uid && st->st_gid == wanted_gid(o->call, path, st))
+        if (!o->noted && strstr(path, ".dhetcd-")) /* old data that was moved aside within a mount point */
+                return 0;
+        if (st->st_uid == o->uid && st->st_gid == wanted_gid(o, path, st))
                 return 0;
         if (!S_ISDIR(st->st_mode) && !(S_ISREG(st->st_mode) && st->st_nlink == 1))
                 return -EPERM;
@@ -64,7 +69,7 @@ static int change_owner(int fd, const char *path, const struct stat *st, void *u
                 return 0;
         return o->back ? give(fd, (uid_t) json_integer_value(json_array_get(before, 0)),
                               (gid_t) json_integer_value(json_array_get(before, 1)))
-                       : give(fd, o->call->admin.etcd_uid, wanted_gid(o->call, path, st));
+                       : give(fd, o->uid, wanted_gid(o, path, st));
 }
 
 /* The directory above, where it is the vendor's; `ids` [uid, gid]. */
@@ -112,33 +117,59 @@ static int note_owners(const Call *c, const DataPlace *p, json_t *entries, char 
         return call_note(c, &note_kind, &(OwnersNote){ p->path, p->parent, ids, entries }, reterr);
 }
 
-int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+int data_directory_give(const Call *c, const char *path, const ServiceAccount *etcd, bool noted, char **reterr) {
         _cleanup_json_ json_t *entries = json_object();
-        Owners o = { .call = c, .entries = entries };
+        Owners o = { .call = c, .uid = etcd->uid, .entries = entries, .noted = noted };
         DataPlace p;
-        int r = entries ? admin_user_need_etcd(&c->admin, reterr) : -ENOMEM;
+        int r;
 
-        if (r >= 0)
-                r = data_place_find_own(&p, reterr);
+        if (!entries)
+                return -ENOMEM;
+
+        r = data_place_find(path, &p, reterr);
         if (r < 0)
                 return r;
+
         r = data_owner_each(p.path, collect, &o, reterr);
         if (r == -EPERM)
                 return fail(reterr, r,
                             "%s contains an entry of another owner that is neither a directory nor a file with a "
-                            "single link; see: find %s ! -user etcd -ls",
-                            p.path, p.path);
-        if (r >= 0)
-                r = note_owners(c, &p, entries, reterr);
-        if (r >= 0)
-                r = give_parent(p.parent, c->admin.etcd_uid, c->admin.gid, reterr);
-        if (r >= 0)
-                CALL_FAILPOINT(c, "given");
-        if (r >= 0)
-                r = data_owner_each(p.path, change_owner, &o, reterr);
-        if (r >= 0)
-                call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%s belongs to etcd again", p.path);
-        return r;
+                            "single link; see: find %s ! -user %s -ls",
+                            p.path, p.path, etcd->name);
+        if (r < 0)
+                return r;
+
+        r = noted ? note_owners(c, &p, entries, reterr) : 0;
+        if (r < 0)
+                return r;
+
+        r = give_parent(p.parent, etcd->uid, c->admin.gid, reterr);
+        if (r < 0)
+                return r;
+        CALL_FAILPOINT(c, "given");
+
+        r = data_owner_each(p.path, change_owner, &o, reterr);
+        if (r < 0)
+                return r;
+
+        call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%s now belongs to %s", p.path, etcd->name);
+        return 0;
+}
+
+int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+        ServiceAccount etcd;
+        DataPlace p;
+        int r;
+
+        r = data_place_find_own(&p, reterr);
+        if (r < 0)
+                return r;
+
+        r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
+        if (r < 0)
+                return r;
+
+        return data_directory_give(c, p.path, &etcd, /* noted= */ true, reterr);
 }
 
 /* ---- and back ---- */

@@ -12,17 +12,17 @@
 #include "basic/untrusted-path.h"
 #include "disk/data-directory.h"
 #include "disk/data-path.h"
-#include "host/method.h"
+#include "host/etcd-account.h"
 #include "host/places.h"
 #include "protocol/job-kind.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
-static int own(const Call *c, const char *path, mode_t mode, char **reterr) {
+static int own(const Call *c, const char *path, uid_t uid, mode_t mode, char **reterr) {
         struct stat st;
 
-        return data_place_set_owner(path, c->admin.etcd_uid, c->admin.gid,
-                                    stat(path, &st) < 0 ? mode : (st.st_mode & 07777) | 0700, reterr);
+        return data_place_set_owner(path, uid, c->admin.gid, stat(path, &st) < 0 ? mode : (st.st_mode & 07777) | 0700,
+                                    reterr);
 }
 
 int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
@@ -30,15 +30,12 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         DataDirectoryState state;
         bool is_vendors, had_parent;
+        ServiceAccount etcd;
         DataPlace p;
         int r;
 
         if (!tag)
                 return -ENOMEM;
-
-        r = admin_user_need_etcd(&c->admin, reterr);
-        if (r < 0)
-                return r;
 
         r = data_place_find_own(&p, reterr);
         if (r < 0)
@@ -50,6 +47,12 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
 
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0)
+                return r;
+
+        r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
+        if (r == -ESRCH && !unit_user(&unit))
+                etcd.uid = 0; /* until the vendor's script has installed the unit */
+        else if (r < 0)
                 return r;
 
         if (state == DATA_DIRECTORY_IN_USE && unit_has_processes(&unit))
@@ -76,13 +79,13 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", p.path, strerror(-r));
         if (!had_parent) /* our umask has closed it to the group */
-                r = data_place_set_owner(p.parent, c->admin.etcd_uid, c->admin.gid, 0750, reterr);
+                r = data_place_set_owner(p.parent, etcd.uid, c->admin.gid, 0750, reterr);
         else if (is_vendors)
-                r = own(c, p.parent, 0755, reterr);
+                r = own(c, p.parent, etcd.uid, 0755, reterr);
         if (r < 0)
                 return r;
 
-        r = own(c, p.path, 0700, reterr);
+        r = own(c, p.path, etcd.uid, 0700, reterr);
         if (r < 0)
                 return r;
 

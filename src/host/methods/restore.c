@@ -16,6 +16,7 @@
 #include "disk/history/history.h"
 #include "disk/lock-file.h"
 #include "disk/restore-program.h"
+#include "host/etcd-account.h"
 #include "host/member.h"
 #include "host/restore.h"
 #include "protocol/method-files.h"
@@ -68,12 +69,13 @@ static int stage_data(const Call *c, char **reterr) {
                             *tag = format("%s.%s", c->job, c->step);
         _cleanup_(backup_freep) Backup *b = NULL;
         _cleanup_strv_ char **command = NULL;
+        ServiceAccount etcd;
         DataPlace p;
         int r;
 
         if (!delivered || !tag)
                 return -ENOMEM;
-        r = admin_user_need_etcd(&c->admin, reterr);
+        r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
         if (r < 0)
                 return r;
         r = data_place_find_own(&p, reterr);
@@ -96,7 +98,7 @@ static int stage_data(const Call *c, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = data_swap_stage(p.path, tag, command, c->admin.etcd_uid, c->admin.gid, reterr);
+        r = data_swap_stage(p.path, tag, command, etcd.uid, c->admin.gid, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "see \"journalctl -u " METHOD_UNIT "\" there", c->job, c->step,
                                    c->method);

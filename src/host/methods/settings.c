@@ -5,8 +5,6 @@
 #include "host/settings.h"
 
 #include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
@@ -18,34 +16,10 @@
 #include "deephaven/yaml/config-yaml.h"
 #include "protocol/host-facts.h"
 
-#define GROUPS_MAX 256
 #define FILES_MAX 8U
 
-typedef struct Account {
-        uid_t uid;
-        gid_t groups[GROUPS_MAX];
-        int n_groups;
-} Account;
-
-/* The account whose rights limit what config.yaml may name: root where nobody else can change that file. */
-static int find_account(Account *ret, char **reterr) {
-        const struct passwd *p;
-
-        *ret = (Account){};
-        if (root_owned_check(DH_ETCD_CONFIG, NULL) >= 0)
-                return 0;
-        p = getpwnam("etcd");
-        if (!p)
-                return fail(reterr, -ESRCH, "the user etcd does not exist");
-        ret->uid = p->pw_uid;
-        ret->n_groups = GROUPS_MAX;
-        if (getgrouplist("etcd", p->pw_gid, ret->groups, &ret->n_groups) < 0)
-                ret->n_groups = GROUPS_MAX;
-        return 0;
-}
-
 /* `right` is S_IROTH or S_IXOTH. With an ACL the group's bits are only its mask, and grant nothing by themselves. */
-static bool account_may(const Account *a, int fd, const struct stat *st, mode_t right) {
+static bool account_may(const ServiceAccount *a, int fd, const struct stat *st, mode_t right) {
         char path[FD_PATH_SIZE];
 
         if (a->uid == 0 || st->st_uid == a->uid)
@@ -58,7 +32,7 @@ static bool account_may(const Account *a, int fd, const struct stat *st, mode_t 
 }
 
 /* Opens a path without links, one component after the other, so that what is checked is what is read. */
-static int open_as(const Account *a, char *path) {
+static int open_as(const ServiceAccount *a, char *path) {
         _cleanup_close_ int fd = open("/", O_PATH | O_CLOEXEC);
         char *rest = NULL, reopened[FD_PATH_SIZE];
         struct stat st = {};
@@ -85,24 +59,24 @@ static int open_as(const Account *a, char *path) {
         return next < 0 ? -errno : next;
 }
 
-int settings_file_read(const char *path, char **ret, size_t *ret_size, char **reterr) {
+int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret, size_t *ret_size, char **reterr) {
+        static const ServiceAccount root;
+        const ServiceAccount *account = root_owned_check(DH_ETCD_CONFIG, NULL) >= 0 ? &root : etcd;
         _cleanup_free_ char *real = NULL;
         _cleanup_close_ int fd = -EBADF;
-        Account account;
         int r;
 
         if (*path != '/')
                 return fail(reterr, -EINVAL, "'%s' is a relative path; use an absolute path", SHORT(path));
-        r = find_account(&account, reterr);
-        if (r < 0)
-                return r;
+        if (!account)
+                return fail(reterr, -ESRCH, "etcd's account does not exist; see: systemctl cat " DH_ETCD_UNIT);
 
         real = realpath(path, NULL);
-        fd = real ? open_as(&account, real) : -errno;
+        fd = real ? open_as(account, real) : -errno;
         if (fd == -EPERM)
                 return fail(reterr, fd,
-                            "the owner or mode of %s, or of a parent directory, prevents the user etcd from reading it",
-                            SHORT(path));
+                            "the owner or mode of %s, or of a parent directory, prevents the user %s from reading it",
+                            SHORT(path), account->name);
         if (fd == -EBADFD)
                 return fail(reterr, fd, "%s is empty, or not a regular file", SHORT(path));
         if (fd < 0)
@@ -135,7 +109,7 @@ static int read_settings(const char *text, size_t size, json_t **ret_values, jso
 /* ---- the fact ---- */
 
 /* A file that cannot be read is reported in *reterr, and the summary is made all the same. */
-static int summarize(const char *text, size_t size, json_t **ret, char **reterr) {
+static int summarize(const ServiceAccount *etcd, const char *text, size_t size, json_t **ret, char **reterr) {
         _cleanup_json_ json_t *values = NULL, *paths = NULL;
         const char *id;
         json_t *path;
@@ -152,7 +126,7 @@ static int summarize(const char *text, size_t size, json_t **ret, char **reterr)
 
                 if (config_setting_is_trust(id))
                         continue;
-                r = settings_file_read(json_string_value(path), &data, &data_size, reterr);
+                r = settings_file_read(etcd, json_string_value(path), &data, &data_size, reterr);
                 if (r < 0)
                         (void) fail_prefix(reterr, r, "%s in %s", id, DH_ETCD_CONFIG);
                 else {
@@ -169,11 +143,13 @@ static int summarize(const char *text, size_t size, json_t **ret, char **reterr)
         return config_settings_summarize(values, ret);
 }
 
-void settings_add_facts(HostFacts *facts, const char *config_text, size_t size) {
+void settings_add_facts(HostFacts *facts, const UnitState *unit, const char *config_text, size_t size) {
         _cleanup_free_ char *why = NULL;
         json_t *summary = NULL;
-        int r = summarize(config_text, size, &summary, &why);
+        ServiceAccount etcd;
+        int r;
 
+        r = summarize(etcd_account_of_unit(unit, &etcd, NULL) >= 0 ? &etcd : NULL, config_text, size, &summary, &why);
         facts->config.all_settings = pool_take_json(&facts->pool, summary);
         if (r < 0 || why)
                 facts->config.settings_error = pool_text(&facts->pool, error_text(why, r));
@@ -187,6 +163,8 @@ int settings_run(const Call *c, json_t **ret, char **reterr) {
         const char *id;
         json_t *path;
         size_t size, total = 0;
+        ServiceAccount etcd;
+        bool has_etcd = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, NULL) >= 0;
         int r;
 
         r = untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, reterr);
@@ -199,7 +177,7 @@ int settings_run(const Call *c, json_t **ret, char **reterr) {
         json_object_foreach (paths, id, path) {
                 _cleanup_free_ char *data = NULL, *encoded = NULL, *why = NULL;
 
-                r = settings_file_read(json_string_value(path), &data, &size, &why);
+                r = settings_file_read(has_etcd ? &etcd : NULL, json_string_value(path), &data, &size, &why);
                 if (r < 0 && config_setting_is_trust(id)) /* a new node seldom needs it */
                         continue;
                 if (r < 0)

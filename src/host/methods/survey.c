@@ -37,13 +37,6 @@ static int find_future_files(const Call *c, const Stage *kept, json_t **ret, cha
         return clients_preview(c, kept, &configure, ret, reterr);
 }
 
-/* The peers are tried as the user that etcd runs as, who may be the only one that can read its key. */
-static const char *etcd_user(const UnitState *unit) {
-        if (!streq(unit->load_state, "loaded") || !unit->user)
-                return NULL;
-        return *unit->user ? unit->user : "root";
-}
-
 /* Returns the request for dhetcd-survey as text. Caller frees. */
 static int make_input(const Call *c, const Stage *kept, char **ret, char **reterr) {
         _cleanup_json_ json_t *future = NULL, *json = NULL;
@@ -69,7 +62,9 @@ static int make_input(const Call *c, const Stage *kept, char **ret, char **reter
         }
 
         request.configure = NULL;
-        request.etcd_user = etcd_user(&unit);
+        request.etcd_user = unit_user(&unit);
+        request.etcd_group = unit.group;
+        request.etcd_groups = unit.groups;
         json = survey_request_write(&request);
         *ret = json ? json_to_text(json, JSON_COMPACT) : NULL;
         return *ret ? 0 : -ENOMEM;

@@ -20,7 +20,7 @@
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
 #include "host/command.h"
-#include "host/method.h"
+#include "host/etcd-account.h"
 #include "protocol/method-files.h"
 #include "protocol/trial.h"
 #include "systemd/unit-state.h"
@@ -129,21 +129,28 @@ static int set_config(const Call *c, const char *text, size_t size, const Config
 }
 
 /* A reinstalled host has no unit yet. */
-static void set_account(const Call *c, const UnitState *unit, TrialInput *input) {
+static int set_account(const Call *c, const UnitState *unit, TrialInput *input, char **reterr) {
         const char *name = unit->program ? strrchr(unit->program, '/') : NULL;
+        ServiceAccount etcd;
+        int r;
 
-        if (!streq(unit->load_state, "loaded") || !unit->user) {
-                input->user = "etcd";
+        if (!unit_user(unit)) {
+                r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
+                if (r < 0)
+                        return r;
+
+                input->user = pool_text(&input->pool, etcd.name);
                 input->group = pool_format(&input->pool, "%u", (unsigned) c->admin.gid);
-                return;
+                return input->user && input->group ? 0 : -ENOMEM;
         }
 
-        input->user = *unit->user ? unit->user : "root";
-        input->group = unit->group && *unit->group ? unit->group : NULL;
+        input->user = unit_user(unit);
+        input->group = unit->group;
         input->groups = unit->groups;
         input->environment = unit->environment;
         if (streq(name, "/etcd")) /* a wrapper would bring the real config.yaml */
                 input->program = unit->program;
+        return 0;
 }
 
 /* ---- the ports ---- */
@@ -299,7 +306,10 @@ int try_member_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        set_account(c, &unit, &input);
+        r = set_account(c, &unit, &input, reterr);
+        if (r < 0)
+                return r;
+
         r = set_config(c, text, size, config, &input, reterr);
         if (r < 0)
                 return r;

@@ -42,7 +42,7 @@ static const char *way_out(const char *complaints) {
         if (strstr(complaints, "address already in use"))
                 return ". Stop the program that has this port on that host";
         if (strstr(complaints, "no such file or directory") || strstr(complaints, "permission denied"))
-                return ". Create that path on that host as the members have it, for the user etcd";
+                return ". Create that path on that host as the members have it, for the User= of dh-etcd.service";
         return "";
 }
 

@@ -117,6 +117,31 @@ before $GENERATOR '^write_elsewhere' 'mkdir -p ~/.cache/deephaven; date >>~/.cac
 
 # ---- accounts and modes
 
+# The scripts and the unit use the account svc. The account etcd exists too, and nothing uses it.
+ETCD_HAS_ITS_OWN_ACCOUNT = r"""
+member=; ! systemctl -q is-active dh-etcd || { member=1; systemctl stop dh-etcd; }
+usermod -l svc etcd; groupmod -n svc etcd; useradd -r -U -s /usr/sbin/nologin etcd
+sed -i 's/-o etcd /-o svc /; s/^User=etcd/User=svc/' $PACKAGER $ENABLE
+[ -z "$member" ] || { sed -i 's/^User=etcd/User=svc/' /etc/systemd/system/dh-etcd.service
+    systemctl daemon-reload; systemctl start dh-etcd; }
+"""
+
+# Only a drop-in names the account, by its number. etcd reads its configuration through Group=.
+DROP_IN_NAMES_THE_ACCOUNT = r"""
+member=; ! systemctl -q is-active dh-etcd || { member=1; systemctl stop dh-etcd; }
+useradd -r -U -s /usr/sbin/nologin svc; chmod 755 /var/lib/etcd
+mkdir -p /etc/systemd/system/dh-etcd.service.d
+printf '[Service]\nUser=%s\n' "$(id -u svc)" >/etc/systemd/system/dh-etcd.service.d/user.conf
+systemctl daemon-reload
+[ -z "$member" ] || { chown -R svc /var/lib/etcd/dh; systemctl start dh-etcd; }
+"""
+
+ETCD_RUNS_AS_ROOT = r"""
+sed -i '/^User=/d; /^Group=/d' $ENABLE
+! systemctl -q is-active dh-etcd || { sed -i '/^User=/d; /^Group=/d' /etc/systemd/system/dh-etcd.service
+    systemctl daemon-reload; systemctl restart dh-etcd; }
+"""
+
 ADMIN_HAS_OTHER_IDS = r"""
 [ -e /etc/etcd/dh/latest ] || { usermod -u 4242 irisadmin; groupmod -g 4243 irisadmin; }
 """

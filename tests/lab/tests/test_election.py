@@ -45,10 +45,10 @@ class Election(RealHostCase):
         self.assertFalse(self.elected_early())
 
     def test_3_key_is_out_of_reach(self):
-        """etcd runs as root here, and the user etcd cannot read its key."""
+        """etcd runs as root here, and reads its key by a capability that the unit of the election lacks."""
         self.lab.write("dh1", "/etc/systemd/system/dh-etcd.service.d/root.conf", "[Service]\nUser=root\n")
         self.lab.exec("dh1", ["systemctl", "daemon-reload"])
-        self.lab.exec("dh1", ["install", "-m", "0600", KEY, f"{KEY}.root"])
+        self.lab.exec("dh1", ["install", "-m", "0600", "-o", "daemon", KEY, f"{KEY}.root"])
         self.lab.exec("dh1", ["mv", f"{KEY}.root", KEY])
         self.lab.exec("dh1", ["systemctl", "restart", "dh-etcd"])
         self.lengthen_elections()
