@@ -20,7 +20,8 @@ not be checked, and 1 if the examination could not run. Needs the polkit action 
 Jobs run the same checks before their first change, before each promotion, and at their end; see *dhetcd-steps*(7).
 
 With *--fix*, an ordinary job repairs the findings that are *fixable*. It locks the hosts, corrects config.yaml without a
-restart (*config-list*, *config-state*), gives data directories to etcd (*data-owner*), releases a *lock-left*, and checks
+restart (*config-list*, *config-state*), gives data directories to etcd (*data-owner*), and releases a *lock-left*. On each
+host that it has changed, it starts etcd in a private network, as a trial. Then it checks
 everything again. Last, it removes a *dead-learner* that has never started, has no data and belongs to no job. If any step
 fails, the whole job is rolled back, and the exit code is the job's. Otherwise the remaining findings are shown, and decide
 the exit code. The job is refused while another one is running or queued. Needs *org.dhetcd1.repair*.
@@ -130,15 +131,22 @@ them apart.
 
 *learner-state-new*, *learner-data-left*, *data-owner*
 	The cases under Troubleshooting on the vendor's page: a learner has _initial-cluster-state: new_; a learner has never
-	started, but has data; a data directory, or an entry in it, does not belong to etcd and the group of DH_ADMIN_USER.
+	started, but has data; a data directory, or an entry in it, does not belong to the *User=* of
+	_dh-etcd.service_ and the group of DH_ADMIN_USER. While etcd runs, the group and the directory above are not judged. Nothing
+	is reported for a unit that runs as root, and nothing is fixed while etcd still runs as a former *User=*.
 
 *member-count-unequal*, *cluster-id-mismatch*
-	A member is not healthy, and dh-etcd has logged this error within the last day.
+	A member does not run, and dh-etcd has logged this error within the last day.
+
+*peer-url-wrong*
+	The member list has another peer URL for the only voter than its config.yaml, such as _http://localhost:2380_ after a
+	restore by hand. The member serves and can be backed up, but no new member could reach it.
 
 *config-unusable*, *config-list*, *config-state*, *config-own*, *config-strict*, *config-force*
 	A member's config.yaml is missing or unreadable; its _initial-cluster_ lacks a voter or names a host that is not a member;
 	its _initial-cluster-state_ is still _existing_; its name, peer URL or token is not the member's; _strict-reconfig-check_ is
-	off; _force-new-cluster_ is on.
+	off; _force-new-cluster_ is on. _initial-cluster_ is not judged while a voter's config.yaml and the member list disagree on
+	its peer URL.
 
 *certificate-ends*, *certificate-ended*
 	A certificate, or a CA, of a member's config.yaml or of a client folder expires within 60 days; it has expired, or is not valid yet. *dhetcd renew* makes new ones.

@@ -28,17 +28,18 @@ bool host_has_usable_data(const HostFacts *facts) {
 /* The user etcd controls its log, so no path of the log gets into a command for root. */
 char *start_failure_command(const char *failure, const HostFacts *facts) {
         const char *id = shell_word(facts->cluster_id, NULL), *data = shell_word(facts->data_directory.path, NULL);
+        const char *user = shell_word(facts->unit.user, NULL);
 
         if (!failure)
                 return NULL;
         if (strcasestr(failure, "no space left") && facts->n_set_aside > 0)
                 return strdup("dhetcd prune-data");
-        if (!strcasestr(failure, "permission denied"))
+        if (!strcasestr(failure, "permission denied") || !user || facts->etcd_uid == 0 || facts->unit.user_changed)
                 return NULL;
 
         if (strstr(failure, DH_ETCD_DIR "/") && id && *id != '.')
-                return format("chown -hR etcd " DH_ETCD_DIR "/%s", id);
+                return format("chown -hR %s " DH_ETCD_DIR "/%s", user, id);
         if (data && !facts->data_directory.refused && (strstr(failure, data) || strstr(failure, TRIAL_DATA_DIR)))
-                return format("chown -hR etcd %s", data);
+                return format("chown -hR %s %s", user, data);
         return NULL;
 }

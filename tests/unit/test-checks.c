@@ -16,6 +16,7 @@
         { M "health", "'no answer'" }, { F "unit.active_state", "'failed'" }, { F "journal", "['" line "']" }
 #define ASIDE { F "set_aside", "[{'path':'/old','job':'0badcafe','bytes':3145728}]" }
 #define LEARNER { M "learner", "true" }, { M "health", "'not started'" }
+#define LOCALHOST { "members.0.peer_url", "'http://localhost:2380'" }, LEARNER
 /* clang-format on */
 
 typedef struct Change {
@@ -388,13 +389,43 @@ static const struct {
           { LEARNER, { F "journal", "['request cluster ID mismatch']" } } },
         { "data-owner", "10.0.0.2", "dh/c12345678 belongs to 0:80", "chown", true, { { F "data_owners.0.uid", "0" } } },
         { "data-owner", "10.0.0.2", "member belongs to 0:70", "chown", true, { { F "data_owners.1.uid", "0" } } },
-        { "data-owner", "10.0.0.2", "dh belongs to 70:70", "chown", true, { { F "data_parent.gid", "70" } } },
+        { "data-owner",
+          "10.0.0.2",
+          "dh belongs to 70:70",
+          "chown",
+          true,
+          { { F "data_parent.gid", "70" }, { F "unit.active_state", "'failed'" } } },
+        { "data-owner",
+          "10.0.0.2",
+          "not to svc (71)",
+          "chown -R svc:80",
+          true,
+          { { F "unit.user", "'svc'" }, { F "etcd_uid", "71" } } },
+        { "data-owner",
+          "10.0.0.2",
+          "not to svc (71)",
+          "systemctl cat",
+          false,
+          { { F "unit.user", "'svc'" }, { F "etcd_uid", "71" }, { F "unit.user_changed", "true" } } },
+        { "peer-url-wrong",
+          "10.0.0.1",
+          "has http://localhost:2380",
+          "member update a1 --peer-urls=https://10.0.0.1:2380",
+          false,
+          { LOCALHOST } },
+        { "cluster-id-mismatch",
+          "10.0.0.2",
+          "ID mismatch",
+          "dhetcd cluster #",
+          false,
+          { FAILED("request cluster ID mismatch") } },
         { "config-unusable",
           "10.0.0.2",
           "line 3",
-          "unpackage-server",
+          "cat -n",
           false,
           { { F "has_config", "false" }, { F "config_error", "'bad YAML in line 3'" } } },
+        { "config-unusable", "10.0.0.2", "does not exist", "unpackage-server", false, { { F "has_config", "false" } } },
         { "config-list",
           "10.0.0.2",
           "lacks etcd-2=",
@@ -631,6 +662,40 @@ static void test_doctor(void **state) {
                     json_is_true(json_object_get(f, "fixable")) != table[i].fixable || !json_get_string(f, "cause") ||
                     !json_get_string(f, "severity"))
                         fail_msg("entry %zu: %s", i, json_dumps(findings, JSON_INDENT(1)));
+        }
+}
+
+static void test_working_member_is_left_alone(void **state) {
+        static const struct {
+                const char *id; /* is not found */
+                Change set[CHANGES_MAX];
+        } cases[] = {
+                { "data-owner", { { F "data_parent.uid", "0" }, { F "data_owners.0.gid", "70" } } },
+                { "data-owner", { { F "unit.user", "'root'" }, { F "etcd_uid", "0" } } },
+                { "data-owner", { { F "unit.user", "null" }, { F "etcd_uid", "71" } } }, /* from dhetcd 1.2 */
+                { "config-list", { LOCALHOST } },
+                { "config-own", { LOCALHOST } },
+                { "config-list", { { M "peer_url", "'https://10.0.0.9:2380'" } } },
+                { "config-list", { { M "peer_url", "'https://10.0.0.9:2380'" }, { M "address", "'10.0.0.9'" } } },
+                { "cluster-id-mismatch",
+                  { { M "health", "'no leader'" }, { F "journal", "['cluster ID mismatch']" } } },
+                { "member-count-unequal",
+                  { { M "health", "'no leader'" }, { F "journal", "['member count is unequal']" } } },
+                { "learner-state-new", { { M "learner", "true" }, { M "health", "'no leader'" } } },
+                { "phantom-voter",
+                  { FAILED("bad YAML"),
+                    { F "has_config", "false" },
+                    { F "data_directory", "{}" },
+                    { F "data_directories", "{'c12345678':{'state':'in-use'}}" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+
+                apply(facts, cases[i].set);
+                findings = examine(facts);
+                if (find(findings, cases[i].id))
+                        fail_msg("case %zu: %s", i, json_dumps(findings, JSON_INDENT(1)));
         }
 }
 
@@ -1018,6 +1083,7 @@ int main(void) {
                 cmocka_unit_test(test_baseline),
                 cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_every_row),
+                cmocka_unit_test(test_working_member_is_left_alone),
                 cmocka_unit_test(test_ended_job),
                 cmocka_unit_test(test_long_line),
                 cmocka_unit_test(test_plain),

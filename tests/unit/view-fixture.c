@@ -14,7 +14,7 @@
         "'certificates':[{'file':'/peer.crt','not_before_usec':1,'not_after_usec':1760000000000000}],"                 \
         "'authority_files':[{'file':'/ca.crt','not_before_usec':1,'not_after_usec':1760000000000000}],"                \
         "'data_directory':{'path':'/var/lib/etcd/dh/c12345678','state':'in-use','free_bytes':9000000000},"             \
-        "'unit':{'active_state':'active'},'lock':null,'journal':['ready to serve'],'etcd_uid':70,"                     \
+        "'unit':{'active_state':'active','user':'etcd'},'lock':null,'journal':['ready to serve'],'etcd_uid':70,"       \
         "'data_parent':{'uid':70,'gid':80},'open_jobs':[],'root_client_lacks':[],"                                     \
         "'data_owners':[{'path':'','uid':70,'gid':80},{'path':'member','uid':70,'gid':70}]}"
 #define ENDPOINT(n) "{'url':'https://10.0.0." #n ":2379','cluster_id':'c1','member_id':'a" #n "'}"

@@ -2,6 +2,8 @@
 
 /* A member's config.yaml: the list of members, its own name and URL, and the settings that all members share. */
 
+#include <inttypes.h>
+
 #include "deephaven/yaml/config-yaml.h"
 #include "subjects.h"
 
@@ -17,10 +19,49 @@ void check_config_unusable(Examiner *e, const ViewMember *m, const HostFacts *fa
                 return;
 
         f = finding_add(e, m->address, NULL, "%s", facts->config_error ?: DH_ETCD_CONFIG " does not exist");
-        finding_command(f, m->address, "cd %s && %s etcd unpackage-server NODE-NUMBER", DH_SYSCONFIG_DIR,
-                        DH_CONFIG_PACKAGER);
+        if (facts->config_error && streq(facts->unit.active_state, "active"))
+                finding_command(
+                        f, m->address,
+                        "cat -n %s # correct it by hand; the package would replace its settings and certificates",
+                        DH_ETCD_CONFIG);
+        else
+                finding_command(f, m->address, "cd %s && %s etcd unpackage-server NODE-NUMBER", DH_SYSCONFIG_DIR,
+                                DH_CONFIG_PACKAGER);
         finding_message(f, "%s: %s is not usable: %s", m->address, DH_ETCD_CONFIG,
                         facts->config_error ?: "it does not exist");
+}
+
+/* ---- the member list ---- */
+
+/* No peer connects to the only voter, so it serves with any URL in the member list, such as the http://localhost:2380
+ * of a restore by hand, or a former address. Returns the URL of config.yaml if that is the right one; else NULL. */
+static const char *find_right_peer_url(const View *v, const ViewMember *m, const HostFacts *facts) {
+        const ViewHost *own = view_this_host(v);
+        char address[ADDRESS_MAX];
+        const char *url;
+        uint16_t port;
+
+        if (m->learner || view_voters(v) != 1 || !member_works(m))
+                return NULL;
+        if (!facts && own && v->cluster.id_is_own && v->cluster.n_members == 1)
+                facts = &own->facts;
+
+        url = facts ? facts->config.initial_advertise_peer_urls : NULL;
+        if (!url || streq(url, m->peer_url) || address_from_url(url, address, &port) < 0 ||
+            !strv_contains(facts->addresses, address))
+                return NULL;
+        return url;
+}
+
+void check_peer_url(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        const char *url = find_right_peer_url(e->view, m, facts);
+
+        if (!url)
+                return;
+
+        finding_command(finding_add(e, m->address, NULL, "the member list has %s, but %s has %s",
+                                    m->peer_url ?: "no URL", DH_ETCD_CONFIG, url),
+                        NULL, "%s member update %" PRIx64 " --peer-urls=%s", DH_ETCDCTL, m->id, shell_word(url, "URL"));
 }
 
 /* ---- initial-cluster ---- */
@@ -39,11 +80,31 @@ static bool is_peer_url_of_member(const View *v, const char *url) {
         return false;
 }
 
+/* Returns whether a voter's own host, or else these entries, have another URL for it than the member list. Either may
+ * be wrong then. */
+static bool is_list_disputed(const View *v, const ClusterEntries *entries) {
+        FOREACH_VIEW_MEMBER (m, v) {
+                const HostFacts *facts = view_facts(v, m->address);
+                const char *url = facts ? facts->config.initial_advertise_peer_urls : NULL;
+
+                for (size_t i = 0; !url && entries && i < entries->n; i++)
+                        if (streq(entries->items[i].name, m->name))
+                                url = entries->items[i].peer_url;
+                if (!m->learner && url && !streq(url, m->peer_url))
+                        return true;
+        }
+        return false;
+}
+
 /* Returns what is wrong with initial-cluster, or NULL: every voter must be there, and nobody who is not a member. */
 static char *compare_list(const View *v, const char *initial_cluster) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
 
-        if (!initial_cluster || cluster_entries_parse(initial_cluster, &entries, NULL) < 0)
+        if (initial_cluster)
+                (void) (cluster_entries_parse(initial_cluster, &entries, NULL) < 0);
+        if (is_list_disputed(v, entries))
+                return NULL;
+        if (!entries)
                 return strdup("is not a list of members");
 
         FOREACH_VIEW_MEMBER (m, v)
@@ -140,13 +201,14 @@ void check_config_own(Examiner *e, const ViewMember *m, const HostFacts *facts) 
         if (!member_never_started(m) && !streq(facts->config.name, m->name))
                 f = finding_add(e, m->address, NULL, "%s: name: %s, but the member is %s", DH_ETCD_CONFIG,
                                 facts->config.name ?: "", m->name ?: "");
-        else if (!streq(facts->config.initial_advertise_peer_urls, m->peer_url))
+        else if (!streq(facts->config.initial_advertise_peer_urls, m->peer_url) &&
+                 !find_right_peer_url(e->view, m, facts))
                 f = finding_add(e, m->address, NULL, "%s: initial-advertise-peer-urls: %s, but the member has %s",
                                 DH_ETCD_CONFIG, facts->config.initial_advertise_peer_urls ?: "", m->peer_url ?: "");
         else
                 f = compare_cluster_id(e, m, facts);
 
-        finding_command(f, m->address, "systemctl restart dh-etcd # once %s is corrected", DH_ETCD_CONFIG);
+        finding_command(f, m->address, "cat -n %s # do not restart dh-etcd until it is corrected", DH_ETCD_CONFIG);
 }
 
 void check_config_strict(Examiner *e, const ViewHost *h) {
@@ -156,7 +218,7 @@ void check_config_strict(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "%s: strict-reconfig-check: false", DH_ETCD_CONFIG);
-        finding_command(f, h->address, "sed -i '/^strict-reconfig-check:/d' %s; systemctl restart dh-etcd",
+        finding_command(f, h->address, "sed -i '/^strict-reconfig-check:/d' %s # etcd reads it at its next start",
                         DH_ETCD_CONFIG);
 }
 
@@ -227,7 +289,7 @@ static void compare_setting(Examiner *e, const ViewHost *h, const ViewHost *usua
 
         f = finding_add(e, h->address, key, "%s: %s is %s on this member, but %s on %s", DH_ETCD_CONFIG, SHORT(key),
                         SHORT(value ?: "not set"), SHORT(expected ?: "not set"), usual->address);
-        finding_command(f, h->address, "systemctl restart dh-etcd # once %s is corrected; one member at a time",
+        finding_command(f, h->address, "cat -n %s # once it is corrected, restart dh-etcd, one member at a time",
                         DH_ETCD_CONFIG);
 }
 

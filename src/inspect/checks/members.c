@@ -109,7 +109,7 @@ static void report_strangers(Examiner *e) {
                                 c->id_is_own ? "this host's cluster"
                                              : "the cluster of the first endpoint that answered",
                                 c->list->cluster_id);
-                if (c->id_is_own && has_address)
+                if (c->id_is_own && has_address && !view_member_at(e->view, address))
                         finding_command(f, address,
                                         "systemctl disable --now %s # if this host's cluster is the current one",
                                         DH_ETCD_UNIT);
@@ -266,8 +266,12 @@ void check_data_unknown(Examiner *e) {
 
 /* ---- members ---- */
 
+/* Where config.yaml cannot be read, the data is looked for in the vendor's place. */
 static bool has_data(const HostFacts *facts) {
-        return facts && streq(facts->data_directory.state, "in-use");
+        if (!facts)
+                return false;
+        return streq(facts->data_directory.state ?: host_facts_directory(facts, facts->cluster_id ?: "").state,
+                     "in-use");
 }
 
 static bool unit_is_running(const HostFacts *facts) {

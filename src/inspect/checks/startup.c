@@ -15,7 +15,8 @@ void check_learner_state(Examiner *e, const ViewMember *m, const HostFacts *fact
         const char *id;
         Finding *f;
 
-        if (!facts || !m->learner || member_works(m) || !streq(facts->config.initial_cluster_state, "new"))
+        if (!facts || !m->learner || m->health != MEMBER_NOT_STARTED ||
+            !streq(facts->config.initial_cluster_state, "new"))
                 return;
 
         id = shell_word(facts->cluster_id, "ID");
@@ -46,12 +47,21 @@ static bool is_about_stranger(const View *v, const char *line) {
         return at && v->cluster.list && strtoull(at + strlen(key), NULL, 16) == v->cluster.list->cluster_id;
 }
 
-/* Adds a finding if a member that does not work has that text in its journal. The evidence is the newest such line,
+/* Returns whether the host's etcd runs as a member of the cluster, with or without a leader. */
+static bool runs_as_member(const View *v, const ViewHost *h) {
+        const ViewMember *m = view_member_at(v, h->address);
+
+        if (!m)
+                return h->this_host && v->cluster.id_is_own;
+        return m->health > MEMBER_OTHER || member_runs_without_status(m);
+}
+
+/* Adds a finding if a member that does not run has that text in its journal. The evidence is the newest such line,
  * from a little before the text on. */
 static Finding *find_in_journal(Examiner *e, const ViewHost *h, const char *text) {
         const char *found = NULL;
 
-        if (streq(h->facts.unit.load_state, "not-found") || member_works(view_member_at(e->view, h->address)))
+        if (streq(h->facts.unit.load_state, "not-found") || runs_as_member(e->view, h))
                 return NULL;
 
         /* The lines of a former member are of its past, and its etcd must not be started. */
@@ -74,6 +84,7 @@ void check_count_unequal(Examiner *e, const ViewHost *h) {
 
 void check_id_mismatch(Examiner *e, const ViewHost *h) {
         const char *path = shell_word(h->facts.data_directory.path, "DATA-DIR");
+        const ViewMember *m = view_member_at(e->view, h->address);
 
         /* Old members that knock at a rescued or restored one make it log a mismatch too. Its data is the right one. */
         if (h->facts.origin.job && strv_length(h->facts.origin.left_out) > 0 &&
@@ -84,26 +95,35 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
         if (!e->view->cluster.list || e->view->n_sides > 0)
                 return;
 
+        /* The line may be about another host, and etcd lets no member that has once started join without its data. */
+        if (m && m->health != MEMBER_NOT_STARTED)
+                return finding_command(find_in_journal(e, h, "cluster ID mismatch"), NULL,
+                                       "dhetcd cluster # only if that host has another cluster's data: dhetcd replace "
+                                       "--move-data-aside %s %s",
+                                       h->address, h->address);
+
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
                         "systemctl stop dh-etcd; sed -i 's/^initial-cluster-state:.*/initial-cluster-state: existing/' "
                         "%s; mv %s %s.old; systemctl start dh-etcd",
                         DH_ETCD_CONFIG, path, path);
 }
 
-/* Returns "PATH belongs to UID:GID" of the first entry that has another owner, or NULL. */
+/* Returns "PATH belongs to UID:GID" of the first entry that has another owner, or NULL. A running etcd shows that the
+ * groups and the directory above are no obstacle. */
 static char *find_wrong_owner(const HostFacts *facts, int64_t uid, int64_t gid) {
         const char *path = facts->data_directory.path ?: "";
+        bool runs = streq(facts->unit.active_state, "active");
 
         FOREACH_ITEM (owner, facts, data_owners) {
                 long long found_uid = owner->uid, found_gid = owner->gid;
                 const char *below = owner->path;
 
                 /* etcd gives the files below its directory the group that it runs with. */
-                if (found_uid != uid || (!*below && found_gid != gid))
+                if (found_uid != uid || (!runs && !*below && found_gid != gid))
                         return format("%s%s%s belongs to %lld:%lld", path, *below ? "/" : "", below, found_uid,
                                       found_gid);
         }
-        if (facts->data_parent.uid >= 0 && facts->n_data_owners > 0 &&
+        if (!runs && facts->data_parent.uid >= 0 && facts->n_data_owners > 0 &&
             (facts->data_parent.uid != uid || facts->data_parent.gid != gid))
                 return format("%s belongs to %lld:%lld", DH_ETCD_DATA_PARENT, (long long) facts->data_parent.uid,
                               (long long) facts->data_parent.gid);
@@ -111,20 +131,27 @@ static char *find_wrong_owner(const HostFacts *facts, int64_t uid, int64_t gid) 
 }
 
 void check_data_owner(Examiner *e, const ViewHost *h) {
+        const char *user = shell_word(h->facts.unit.user, NULL);
         _cleanup_free_ char *wrong = NULL;
         Finding *f;
 
-        if (h->facts.etcd_uid < 0 || !h->admin.name)
+        /* A unit of root can use any data, or starts a wrapper that changes to an unknown account. */
+        if (!user || h->facts.etcd_uid <= 0 || !h->admin.name)
                 return;
 
         wrong = find_wrong_owner(&h->facts, h->facts.etcd_uid, h->admin.gid);
         if (!wrong)
                 return;
 
-        f = finding_add(e, h->address, NULL, "%s, not to etcd (%lld) and the group of DH_ADMIN_USER (%u)", wrong,
+        f = finding_add(e, h->address, NULL, "%s, not to %s (%lld) and the group of DH_ADMIN_USER (%u)", wrong, user,
                         (long long) h->facts.etcd_uid, h->admin.gid);
-        finding_command(f, h->address, "chown etcd:%u %s; chown -R etcd:%u %s", h->admin.gid, DH_ETCD_DATA_PARENT,
-                        h->admin.gid, shell_word(h->facts.data_directory.path, "DATA-DIR"));
+        if (h->facts.unit.user_changed)
+                return finding_command(f, h->address,
+                                       "systemctl cat dh-etcd # etcd still runs as the former User=; change the "
+                                       "data's owner only while etcd is stopped");
+
+        finding_command(f, h->address, "chown %s:%u %s; chown -R %s:%u %s", user, h->admin.gid, DH_ETCD_DATA_PARENT,
+                        user, h->admin.gid, shell_word(h->facts.data_directory.path, "DATA-DIR"));
         finding_fix(f, &(FindingFix){});
 }
 

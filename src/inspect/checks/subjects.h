@@ -22,7 +22,8 @@ bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *c
 
 /* config.c */
 HostCheck check_config_strict, check_config_force, check_member_settings, check_new_node_settings;
-MemberCheck check_config_unusable, check_config_list, check_config_state, check_config_own, check_settings_unknown;
+MemberCheck check_config_unusable, check_peer_url, check_config_list, check_config_state, check_config_own,
+        check_settings_unknown;
 
 /* hosts.c */
 ClusterCheck check_host_silent;

@@ -73,8 +73,8 @@ static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
         _cleanup_free_ char *copy = NULL;
 
         if (streq(facts->data_directory.state, "in-use"))
-                copy = format(" && runuser -u etcd -- cp -aT %s/ %s/member/wal",
-                              shell_word(facts->config.wal_dir, "WAL-DIR"),
+                copy = format(" && runuser -u %s -- cp -aT %s/ %s/member/wal",
+                              shell_word(facts->unit.user, "ETCD-USER"), shell_word(facts->config.wal_dir, "WAL-DIR"),
                               shell_word(facts->data_directory.path, "DATA-DIR"));
 
         refuse(finding_add(e, h->address, NULL,

@@ -156,6 +156,8 @@ const Check checks[] = {
           "etcd cannot use its data directory", .host = check_data_owner },
         { "config-unusable",      "error",   { R, R, W, _, _, _, R, _, W, _, _, _ }, -EUCLEAN,
           "A member has no usable config.yaml", .member = check_config_unusable },
+        { "peer-url-wrong",       "error",   { R, _, _, _, _, _, R, _, W, _, _, _ }, -EUCLEAN,
+          "No new member could reach the only one", .member = check_peer_url },
         { "config-list",          "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
           "initial-cluster does not match the member list", .member = check_config_list },
         { "config-state",         "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,

@@ -40,10 +40,12 @@ static int choose_voters(Work *w, Examined *x, char **reterr) {
                 Host *h;
                 int r;
 
-                if (m->learner || !m->endpoint || !m->peer_url || host_from_url(m->peer_url, host, &port) < 0)
+                if (m->learner || !m->endpoint || !m->peer_url)
+                        continue;
+                if (!member_address(m) && host_from_url(m->peer_url, host, &port) < 0)
                         continue;
 
-                r = work_add_host(w, host, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
+                r = work_add_host(w, member_address(m) ?: host, m->name, ++number, m->peer_url, m->endpoint, m->id, &h);
                 if (r < 0)
                         return r;
         }
@@ -68,7 +70,8 @@ static bool is_former_member(Work *w, const Examined *x) {
         const char *peer_url = x->own.config.initial_advertise_peer_urls;
         const Host *h = work_this_host(w);
 
-        return peer_url && !(h && host_is_member(h)) && !view_member_by_peer(&x->view, peer_url);
+        return peer_url && !x->view.cluster.id_is_own && !(h && host_is_member(h)) &&
+               !view_member_by_peer(&x->view, peer_url);
 }
 
 /* A host that need not make the night's backup is spared the rest of the examination. */

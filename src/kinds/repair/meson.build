@@ -6,6 +6,7 @@ kind_sources += files(
   'repair-config.c',
   'repair-learner.c',
   'repair-owner.c',
+  'repair-try.c',
   'repair-verify.c',
   'state.c',
 )

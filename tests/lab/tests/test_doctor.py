@@ -383,6 +383,38 @@ class Doctor(DoctorCase):
         self.assertEqual(self.examine(expect=SUCCEEDED), {})
 
 
+class DoctorAlone(DoctorCase):
+    seconds = 20
+    lab_options = {"hosts": 2, "members": 1, "keys": 100, "switches": {"ca": "same"}}
+
+    def sh(self, text):
+        return self.lab.exec("dh1", ["sh", "-ec", text]).stdout
+
+    def test_a_repair_after_which_etcd_would_not_start(self):
+        self.sh(f"cp -a {CONFIG} /root/kept; sed -i --follow-symlinks 's/^heartbeat-interval:.*/heartbeat-interval: 9000/' {CONFIG}; "
+                f"sed -i --follow-symlinks 's/^initial-cluster-state: .*/initial-cluster-state: existing/' {CONFIG}")
+        self.addCleanup(self.sh, f"cp -a /root/kept {CONFIG}")
+        before = states(self.lab)
+        done = self.dhetcd("doctor", "--fix")
+        self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
+        self.assertIn("in a trial, its etcd does not start", done.stdout + done.stderr)
+        self.assertEqual(states(self.lab), before)
+
+    def test_b_wrong_peer_url_in_the_member_list(self):
+        """etcd's default, as after a restore by hand, and an address that the host once had."""
+        self.lab.write("dh1", CONF, "[ssh]\nConnectTimeoutSec=1\n")
+        member, config = f"{int(self.lab.members()['members'][0]['ID']):x}", self.lab.read("dh1", CONFIG)
+        for url in ("http://localhost:2380", "https://localhost:2380", f"https://{address(9)}:2380"):
+            with self.subTest(url=url):
+                self.lab.etcdctl("dh1", "member", "update", member, f"--peer-urls={url}")
+                done = self.lab.exec("dh1", ["dhetcd", "backup"])
+                self.assertNotIn("no longer a member", done.stdout + done.stderr)
+                self.assertEqual(self.dhetcd("doctor", "--fix").returncode, FOUND)
+                self.assertEqual(self.lab.read("dh1", CONFIG), config)
+                self.sh(self.examine()["peer-url-wrong"]["command"])
+                self.examine(expect=SUCCEEDED)
+
+
 class DoctorBlind(DoctorCase):
     """A host that cannot be seen any more when all of it is examined once more."""
 

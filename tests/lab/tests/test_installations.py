@@ -6,7 +6,7 @@ import re
 import unittest
 
 import sites
-from support import REFUSED, ROLLED_BACK, SUCCEEDED, RealHostCase, address, members, states
+from support import CONF, REFUSED, ROLLED_BACK, SUCCEEDED, RealHostCase, address, members, states
 
 from dhlab import run
 
@@ -120,6 +120,59 @@ class Scripts(InstallationCase):
 
         self.sh("dh1", "sed -i 's|=.*|=/var/lib|' /etc/dhetcd/dhetcd.conf.d/write-paths.conf")
         self.assertIn("which overlaps /var/lib/etcd", self.add(address(2), expect=ROLLED_BACK))
+
+
+class OthersWriteMeanwhile(InstallationCase):
+    def roll_back_in(self, script, others):
+        """Runs `others` on dh2 while the script hangs there. Returns the journal of dh2 after the rollback."""
+        self.lab.set_switch(None, writes="elsewhere")
+        self.everywhere("mkdir -p /var/opt/deephaven; echo old >/var/opt/deephaven/log")
+        self.lab.all(lambda host: host.write(CONF, "[scripts]\nWritePaths=/var/opt/deephaven\n"))
+        self.lab.break_script("dh2", script, "half-hang")
+        job = self.dhetcd("--no-block", "add", address(2)).stdout.strip()
+        self.wait("the script hangs", lambda: self.script_hangs("dh2"))
+        self.sh("dh2", others)
+        self.dhetcd("cancel", job)
+        self.assertEqual(self.dhetcd("watch", job).returncode, ROLLED_BACK)
+        self.assertEqual(self.everywhere("ls /var/opt/deephaven/history 2>/dev/null || true"), ["", ""])
+        return self.sh("dh2", f"journalctl -o cat DHETCD_JOB={job}")
+
+    def test_beside_a_script_on_copies(self):
+        self.roll_back_in("config_packager.unpackage-client",
+                          "cd /var/opt/deephaven; echo new >>log; echo theirs >report")
+        self.assertEqual(self.sh("dh2", "cd /var/opt/deephaven; cat log report"), "old\nnew\ntheirs\n")
+
+    def test_beside_the_script_that_enables(self):
+        reported = ["/var/opt/deephaven/2026/report", "/etc/etcd/dh/notes", "/etc/systemd/system/etcd-backup.service",
+                    "/etc/systemd/system/dh-etcd.service.d/nice.conf"]
+        files = " ".join(reported)
+        journal = self.roll_back_in("enable_dh_etcd_systemd",
+                                    f"for file in {files}; do install -D /dev/null $file; done")
+        self.sh("dh2", f"ls {files}; test ! -e /etc/systemd/system/dh-etcd.service")
+        for path in reported:
+            self.assertIn(f"{path} was changed by somebody else", journal)
+
+
+class EtcdAccount(InstallationCase):
+    def doctor_leaves_it_alone(self):
+        self.assertNotRegex(self.dhetcd("doctor").stdout, "data-owner|peer-unreachable|not-checked")
+
+    def test_own_account(self):
+        self.works(sites.ETCD_HAS_ITS_OWN_ACCOUNT, rehearse=True, added=self.doctor_leaves_it_alone)
+        self.sh("dh1", "chown root /var/lib/etcd/dh/*/member/snap/db")
+        self.dhetcd("doctor", "--fix")
+        self.assertEqual(self.sh("dh1", "stat -c %U /var/lib/etcd/dh/*/member/snap/db"), "svc\n")
+
+    def test_drop_in(self):
+        self.works(sites.DROP_IN_NAMES_THE_ACCOUNT, rehearse=True, added=self.doctor_leaves_it_alone)
+
+    def test_root(self):
+        self.works(sites.ETCD_RUNS_AS_ROOT, added=self.doctor_leaves_it_alone)
+
+    def test_changed_while_it_runs(self):
+        self.sh("dh1", "sed -i s/^User=etcd/User=daemon/ /etc/systemd/system/dh-etcd.service; systemctl daemon-reload")
+        self.assertIn("still runs as the former User=", " ".join(self.dhetcd("doctor", "--fix").stdout.split()))
+        self.assertEqual(self.sh("dh1", "find /var/lib/etcd/dh ! -user etcd"), "")
 
 
 class OwnersAndSettings(InstallationCase):
