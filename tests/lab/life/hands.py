@@ -37,6 +37,7 @@ class Hands:
         self.snapshot: tuple[bytes, float] | None = None
         self.restores: list[Restore] = []
         self.purged: set[str] = set()
+        self.has_lost_records = False
         self.is_renewing = False  # only the first phase of a renewal is done
 
     # -- when a person acts -----------------------------------------------------------------
@@ -111,11 +112,19 @@ class Hands:
             if not seat.ordered and not seat.stopped and seat.cluster.is_certain:
                 self.retire(host)
 
-    def retire_left_out(self) -> None:
-        """A restore by hand gives no order, so the person stops the members that it has left out."""
-        for host, seat in sorted(self.expected.last_seats.items()):
-            if self.expected.is_superseded(seat.cluster) and not seat.cluster.givers:
-                self.retire(host)
+    def retire_left_out(self) -> list[Seat]:
+        """The person stops the former members for which no order exists: a restore by hand gives none, and one may
+        have been lost with the records. A side that serves is left to the doctor. Returns their seats."""
+        expected, seats = self.expected, []
+        for host, seat in expected.last_seats.items():
+            is_left_out = expected.is_superseded(seat.cluster)
+            is_idle = is_left_out and not expected.holders(seat.cluster) & self.watch.serving
+            may_be_forgotten = self.has_lost_records and expected.seat(host) and (is_idle or not seat.is_listed)
+            if is_left_out and not seat.cluster.givers or may_be_forgotten:
+                seats.append(seat)
+        for seat in seats:
+            self.retire(seat.host)
+        return seats
 
     def mend_clients(self, host: str) -> None:
         """The installer keeps the clients of a former member up to date."""
@@ -211,6 +220,7 @@ class Hands:
 
         by_hand.revert(self.lab, host, image.path, keep_data)
         self.purged.discard(host)
+        self.has_lost_records = True
         self.watch.changed_by_hand(host)
         if image.seat:
             expected.seats[host, image.seat.identity] = image.seat
@@ -238,6 +248,7 @@ class Hands:
         if self.is_renewing:
             raise NotPossible("a renewal is unfinished")
         by_hand.each(hosts, lambda host: by_hand.lose_records(self.lab, host))
+        self.has_lost_records = True
 
     def purge(self, host: str) -> None:
         self.need_quiet(host)
@@ -245,3 +256,4 @@ class Hands:
             raise NotPossible("dhetcd is not installed, or a renewal is unfinished")
         by_hand.purge(self.lab, host)
         self.purged.add(host)
+        self.has_lost_records = True

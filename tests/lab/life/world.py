@@ -343,7 +343,7 @@ class World(Operator):
         self.install(*self.hands.purged)
         self.fire_timers()
         self.watch.check()
-        self.hands.retire_left_out()
+        self.given_up = dict.fromkeys(self.hands.retire_left_out(), time.time()) | self.given_up
         self.follow_doctors()
         self.watch.check()
         for name in self.expected.copies():
