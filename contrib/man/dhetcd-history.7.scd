@@ -42,12 +42,12 @@ The host carries the order out only if all of this is known to be true at that m
   host knows.
 . The host's data is that of the member: the head of etcd's write-ahead log has the cluster ID and the member ID that the job recorded.
   A job without a quorum may learn only the cluster ID; then the host's *initial-cluster* has to name a member that stayed. A host that
-  still has the lock of an ended job needs no IDs.
+  still has the lock of that job, or of the stuck job that it has ended, needs no IDs.
 . The cluster that gave the order has a quorum, and its member list agrees. Until it answers, the order waits.
 . The order is not spent. It is spent once it was carried out or found not to apply, and both the host and the cluster remember that.
 
-Each such change is a warning in the host's journal (*MEMBER_STOPPED* or *HOST_RETURNED*) and a notification. Both name the job, who
-requested it, and the commands that undo the change.
+Each such change is a warning in the host's journal (*MEMBER_STOPPED* or *HOST_RESTORED*) and a notification. Both name the job and who
+requested it. After an order they have the commands that undo it.
 
 A former member for which no order holds is never changed, but reported. That concerns an entry without IDs, and a machine that is reverted
 to an image from before its order. If it could serve beside the cluster, it is one side of a split. If etcd has removed it, the report has
@@ -103,7 +103,7 @@ was restarted just before the sides meet. It is stopped, and its data is kept.
 A copy of the members' machines at other addresses is another cluster, even with the same keys and records. Neither changes the other, and
 the two are no split. To make one, for tests:
 
-. Boot the images at their new addresses, with *dh-etcd.service* disabled. Remove the schedules that they have inherited (*dhetcd
+. Take the images while no job runs. Boot them at their new addresses, with *dh-etcd.service* disabled. Remove the schedules that they have inherited (*dhetcd
   unschedule*), and check the recipients in _notify.conf_.
 . Give the copies a configuration of their own: run the vendor's generator with their addresses, and unpack the server and client files on
   each. The endpoints of the client folders must no longer name the original's members.

@@ -191,7 +191,7 @@ A snapshot of HOST was taken.
 
 *HOST_RESTORED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18++
-The files of HOST were restored.
+The files of HOST were restored, or HOST has returned after job JOB went on without it.
 
 *SCRIPT_OUTPUT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19++
@@ -220,10 +220,6 @@ The plan of a rescue or restore.
 *MEMBER_STOPPED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71++
 A former member has returned, and its etcd was stopped.
-
-*HOST_RETURNED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a73++
-HOST has returned after job JOB went on without it.
 
 *CLUSTER_SPLIT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a72++

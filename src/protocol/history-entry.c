@@ -70,7 +70,7 @@ DEFINE_RECORD(HistoryState, history_state,
         FIELD(served_without, .empty = EMPTY_OMIT),
         FIELD(rivals, .empty = EMPTY_OMIT),
         FIELD(rivals_last),
-        FIELD(rivals_cluster_id, .empty = EMPTY_OMIT));
+        FIELD(rivals_cluster_id));
 
 DEFINE_RECORD(HistoryStatus, history_status,
         FIELD(last),

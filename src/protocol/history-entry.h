@@ -100,14 +100,14 @@ static inline bool entry_changes_members(const HistoryEntry *e) {
 /* What one host knows beside the entries. */
 typedef struct HistoryState {
         Pool *pool;
-        unsigned behind;             /* the first entry that it has missed and not caught up with; 0: it is in line */
-        const char *stale_lock;      /* the job that had locked it when it learned of that entry */
-        const char *failure;         /* why it could not catch up */
-        char *const *heard;          /* "ADDRESS NUMBER": hosts that have got the entry that they had missed */
-        char *const *served_without; /* the members that it could not reach while its etcd had a quorum */
-        char *const *rivals;         /* the hosts on the other side of a split */
-        const char *rivals_last;     /* the last entry that they were seen to have */
-        uint64_t rivals_cluster_id;  /* of their data */
+        unsigned behind;               /* the first entry that it has missed and not caught up with; 0: it is in line */
+        const char *stale_lock;        /* the job that had locked it when it learned of that entry */
+        const char *failure;           /* why it could not catch up */
+        char *const *heard;            /* "ADDRESS NUMBER": hosts that have got the entry that they had missed */
+        char *const *served_without;   /* the members that it could not reach while its etcd had a quorum */
+        char *const *rivals;           /* the hosts on the other side of a split */
+        const char *rivals_last;       /* the last entry that they were seen to have */
+        const char *rivals_cluster_id; /* of their data, in hexadecimal */
 } HistoryState;
 DECLARE_RECORD(HistoryState, history_state);
 

@@ -68,8 +68,7 @@ typedef struct HostFacts {
                 bool with_data;
         } backup_directory;
         struct { /* the last rescue or restore of its history */
-                const char *job, *kind;
-                int64_t usec;
+                const char *job;
                 char *const *left_out;
         } origin;
         HistoryStatus history;

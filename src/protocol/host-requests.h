@@ -90,7 +90,7 @@ typedef struct NoteHistoryRequest {
         const char *failure;
         char *const *heard, *const *served_without, *const *rivals;
         const char *rivals_last; /* these two go with `rivals` */
-        uint64_t rivals_cluster_id;
+        const char *rivals_cluster_id;
         const char *verdict; /* on the order that the host has not carried out yet */
         bool quiet;          /* as above */
         bool caught_up;

@@ -63,6 +63,7 @@ inline append(h, who) {
     entry[e].awaited = entry[from].awaited & ~who;
     entry[e].abandoned = entry[from].abandoned & ~who;
     entry[e].cluster = cluster_id[side[h]];
+    WHEN(entry[e].cluster != entry[from].cluster) entry[e].awaited = 0 fi; /* after a restore by hand, their giver is gone */
     HOSTS(a) {
         entry[e].of_cluster[a] = entry[from].of_cluster[a]; entry[e].of_member[a] = entry[from].of_member[a];
         entry[e].by[a] = entry[from].by[a];
@@ -109,13 +110,10 @@ inline abandon(h, x) {
 inline maintain(h) {
     others = entry[last[h]].members & ~voters[side[h]];
     append(h, voters[side[h]]);
-    WHEN(entry[e].cluster != entry[from].cluster)
 #ifdef NO_PERSON
-        order(others, entry[from].cluster, true)
-#else
-        entry[e].awaited = 0
+    WHEN(entry[e].cluster != entry[from].cluster) order(others, entry[from].cluster, true) fi;
 #endif
-    fi
+    skip
 }
 
 /* ---- by hand ---- */

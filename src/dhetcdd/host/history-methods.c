@@ -289,7 +289,7 @@ static int take_rivals(HostOperation *op, HistoryState *state) {
                 call_doctor(op);
         state->rivals = rivals;
         state->rivals_last = *rivals ? entry_later(op->request.note_history.rivals_last, state->rivals_last) : NULL;
-        if (!*rivals || op->request.note_history.rivals_cluster_id != 0)
+        if (!*rivals || op->request.note_history.rivals_cluster_id)
                 state->rivals_cluster_id = op->request.note_history.rivals_cluster_id;
         return 0;
 }

@@ -9,6 +9,13 @@
 #define FORMER_MEMBERS_MAX 8U /* that have been heard of; the oldest are forgotten, so that entries stay small */
 #define HOSTS_KEPT_MAX 48U    /* beyond it the oldest lost hosts are given up, so that new ones always fit */
 
+/* The cluster that gave the earlier orders is gone then, and cannot confirm them. */
+static bool is_of_cluster_restored_by_hand(const HistoryEntry *e, const HistoryEntry *last) {
+        if (e->founds && !streq(e->kind, ENTRY_ADOPTION))
+                return false;
+        return last->etcd_cluster_id && !streq(e->etcd_cluster_id, last->etcd_cluster_id);
+}
+
 int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
         const HistoryEntry *last = &h->last;
 
@@ -29,7 +36,7 @@ int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
 
                 *host = *old;
                 host->tls = NULL;
-                if (!host_is_awaited(state, old))
+                if (!host_is_awaited(state, old) || (old->left_by && is_of_cluster_restored_by_hand(e, last)))
                         host->missed = 0;
         }
         return 0;

@@ -2,6 +2,8 @@
 
 #include "catch-up.h"
 
+#include <assert.h>
+
 #include "basic/error.h"
 #include "basic/failpoint.h"
 #include "disk/lock-file.h"
@@ -11,7 +13,6 @@
 #include "engine/roster-file.h"
 #include "engine/steps/nodes.h"
 #include "engine/steps/steps.h"
-#include "protocol/method-files.h"
 #include "tell.h"
 
 #define STEP_CATCH_UP "left-out" /* names the calls */
@@ -21,16 +22,19 @@ typedef struct CatchUp {
         const Peer *peer;
         const History *history;
         const EntryHost *self;
+        OrderVerdict verdict; /* on the order in that history */
         HostFacts facts;
+        char *step;      /* that changes the host's files, and names their snapshot */
         bool configured; /* the job that had locked the host was the last to change the members, and is finished */
 } CatchUp;
 
 static void catch_up_done(CatchUp *c) {
         host_facts_done(&c->facts);
+        free(c->step);
 }
 
 static bool is_to_stop(const CatchUp *c) {
-        return c->self->left_by && c->peer->verdict == ORDER_DUE;
+        return c->self->left_by && c->verdict == ORDER_DUE;
 }
 
 /* The calls are made in the name of a job that has ended, with the host's copy of its plan where there is one. */
@@ -271,7 +275,7 @@ static json_t *config_values(const CatchUp *c, Work *w) {
         return json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
 }
 
-static int configure_host(const CatchUp *c, Work *w, Host *h, const char *step, char **reterr) {
+static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *values = config_values(c, w);
         int r;
@@ -292,7 +296,7 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, const char *step, 
                                            .membership = &membership,
                                            .renew = true };
 
-        return host_configure(h->client, w->job, step, &request, CALL_TIMEOUT, reterr);
+        return host_configure(h->client, w->job, c->step, &request, CALL_TIMEOUT, reterr);
 }
 
 static int stop_member(Work *w, Host *h, char **reterr) {
@@ -310,41 +314,31 @@ static int stop_member(Work *w, Host *h, char **reterr) {
         return r == -ENOPKG ? 0 : r;
 }
 
-/* The change is told before the host is unlocked, so that a crash can repeat the message, but cannot lose it. */
 static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
-        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. So has an
-         * old release, which may do only a part of it. */
-        _cleanup_free_ char *step = format(STEP_CATCH_UP "-%u%s", c->history->n, c->peer->old ? "-old" : "");
-        _cleanup_free_ char *snapshot = format("%s/%s/" SNAPSHOTS_FOLDER "/%s", DHETCD_HOST_DIR, w->job, step ?: "");
-        _cleanup_(host_facts_done) HostFacts after = {};
-        int configured, r;
+        int r;
 
-        if (!step || !snapshot)
-                return -ENOMEM;
-
-        if (!is_to_stop(c)) {
-                r = configure_host(c, w, h, step, reterr);
+        if (is_to_stop(c)) {
+                r = stop_member(w, h, reterr);
                 if (r < 0)
                         return r;
-
-                tell_of_update(c->history, w->job, h->address, snapshot);
-                return 0;
         }
 
-        r = stop_member(w, h, reterr);
+        r = configure_host(c, w, h, reterr);
         if (r < 0)
                 return r;
 
-        configured = configure_host(c, w, h, step, reterr);
-        if (configured == -ECANCELED || (c->peer->status.state.failure && c->facts.identity.cluster_id == 0))
-                return configured; /* only the files had failed, and the stop was told then */
+        if (!is_to_stop(c))
+                tell_of_update(c->history, w->job, h->address, c->step);
+        return 0;
+}
 
-        r = host_describe(h->client, CALL_TIMEOUT, &after, configured < 0 ? NULL : reterr);
-        if (r < 0)
-                return r;
+/* The host's facts show the stop, so a crash can repeat this message, but cannot lose it. */
+static void tell_if_stopped(const CatchUp *c) {
+        _cleanup_(host_facts_done) HostFacts after = {};
 
-        tell_of_stop(c->history, c->self, &after, snapshot);
-        return configured;
+        if (c->verdict != ORDER_NONE && c->self->left_by &&
+            host_describe(c->peer->client, CALL_TIMEOUT, &after, NULL) >= 0)
+                tell_of_stop(c->history, c->self, &after, c->step);
 }
 
 static int carry_out_order(CatchUp *c, const char *job, char **reterr) {
@@ -392,11 +386,17 @@ static int carry_out_order(CatchUp *c, const char *job, char **reterr) {
         return changed;
 }
 
+static const char *job_of_order(const CatchUp *c) {
+        assert(c->verdict != ORDER_NONE);
+
+        return c->self->left_by ?: c->history->last.changed->job;
+}
+
 /* Returns the job whose order the host has yet to carry out, or NULL. */
 static const char *ordering_job(const CatchUp *c) {
-        if (c->peer->verdict == ORDER_NONE || verdict_ends_order(c->peer->verdict) || c->configured)
+        if (c->verdict == ORDER_NONE || verdict_ends_order(c->verdict) || c->configured)
                 return NULL;
-        return c->self->left_by ?: c->history->last.changed->job;
+        return job_of_order(c);
 }
 
 /* A host of an old release has not noted which job had locked it, so only a job that the history knows counts. */
@@ -409,7 +409,7 @@ static bool has_stale_lock(const CatchUp *c) {
                 return c->self->left_by || history_find_job(c->history, c->facts.lock.job, 0, &entry) > 0;
 
         /* An order that was interrupted has left its own lock. */
-        if (verdict_ends_order(c->peer->verdict) && streq(c->facts.lock.job, c->self->left_by))
+        if (verdict_ends_order(c->verdict) && streq(c->facts.lock.job, job_of_order(c)))
                 return true;
         return streq(c->facts.lock.job, c->peer->status.state.stale_lock);
 }
@@ -424,6 +424,13 @@ int peer_catch_up(Exchange *x, const Peer *p, char **reterr) {
         if (p->expelled && !verdict_to_string(p->verdict) && !verdict_ends_order(p->verdict))
                 return fail(reterr, -EBUSY, "the order is not confirmed");
 
+        /* A host repeats the result of a step that it has made before, so each entry has a step of its own. So has an
+         * old release, which may do only a part of it. */
+        c.step = format(STEP_CATCH_UP "-%u%s", c.history->n, p->old ? "-old" : "");
+        if (!c.step)
+                return -ENOMEM;
+
+        c.verdict = c.history == &p->source->history ? p->verdict : ORDER_NONE;
         c.self = peer_in_entry(p, &c.history->last) ?: &unnamed;
         r = host_describe(p->client, CALL_TIMEOUT, &c.facts, reterr);
         if (r < 0)
@@ -440,17 +447,21 @@ int peer_catch_up(Exchange *x, const Peer *p, char **reterr) {
         } else if (c.facts.lock.job && !streq(c.facts.lock.job, ordering_job(&c)))
                 return fail(reterr, -EBUSY, "job %s is still at work", c.facts.lock.job);
 
-        if (p->verdict == ORDER_UNPROVEN)
+        if (c.verdict == ORDER_UNPROVEN)
                 tell_of_unproven_order(c.history, c.self);
 
         if (ordering_job(&c)) {
-                if (p->verdict != ORDER_DUE)
+                if (c.verdict != ORDER_DUE)
                         return fail(reterr, -EBUSY, "the order is not confirmed");
 
                 r = carry_out_order(&c, ordering_job(&c), reterr);
+                if (r < 0 && r != -ECANCELED && !p->status.state.failure)
+                        tell_if_stopped(&c);
                 if (r < 0)
                         return r;
         }
+
+        tell_if_stopped(&c);
         FAILPOINT("history", "catch-up", "done");
         return 0;
 }

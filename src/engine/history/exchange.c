@@ -98,7 +98,7 @@ static int tell_of_others(Exchange *x, Peer *p, bool quiet) {
                 .expect = p->status.last,
                 .rivals = rivals,
                 .rivals_last = peer_rivals_last(x, p),
-                .rivals_cluster_id = rivals_cluster_id(x, p),
+                .rivals_cluster_id = ID_TEXT(rivals_cluster_id(x, p)),
                 .verdict = state->behind > 0 && !p->status.verdict ? verdict_to_string(p->verdict) : NULL,
                 .quiet = quiet && p->own,
                 .served_without = strv_length(unmet) < strv_length(state->served_without) ? unmet : NULL,

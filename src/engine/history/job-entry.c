@@ -221,11 +221,6 @@ static int adopt_changes(Work *w, Copies *copies, char **reterr) {
         if (r < 0)
                 return r;
 
-        /* The cluster that gave the earlier orders is gone, and cannot confirm them. */
-        FOREACH_ITEM (host, &e, hosts)
-                if (e.founds && host->left_by)
-                        host->missed = 0;
-
         r = entry_end(&e, &copies->next);
         if (r < 0)
                 return r;

@@ -42,15 +42,17 @@ static void report_return(const History *history, const Peer *p, const EntryHost
         if (history_get(history, host->missed, &missed) < 0)
                 return;
 
-        log_event(EVENT_HOST_RETURNED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
+        log_event(EVENT_HOST_RESTORED, LOG_NOTICE, &(EventContext){ .job = missed.job, .host = host->address },
                   "%s answers again, and job %s no longer waits for it", host->address, missed.job);
 
-        if (p->spared && p->verdict == ORDER_UNPROVEN)
+        /* Neither of these hosts has got the history. The second has the old data, but knows none of the members. */
+        if ((p->spared && p->verdict == ORDER_UNPROVEN) ||
+            (!peer_belongs_to(p, history) && identity_matches(&host->identity, &p->facts.identity)))
                 tell_of_unproven_order(history, host);
         if (!host->left_by || host->abandoned || p->old || !missed.host || address_is_local(missed.host) <= 0)
                 return;
-        if (host_describe(p->client, CALL_TIMEOUT, &facts, NULL) >= 0 && facts.identity.cluster_id == 0)
-                tell_of_stop(history, host, &facts, /* snapshot= */ NULL);
+        if (host_describe(p->client, CALL_TIMEOUT, &facts, NULL) >= 0)
+                tell_of_stop(history, host, &facts, /* step= */ NULL);
 }
 
 /* A job of this host that is stuck learns from the history that it has ended. */
@@ -154,7 +156,7 @@ static bool look_after(Exchange *x, const EntryHost *host, Round *round) {
 static int look_after_awaited(Exchange *x, Round *round, char ***ret_heard) {
         const History *history = peer_goal(x->peers);
 
-        if (!peer_follows_history(x->peers) || x->peers->expelled)
+        if (!peer_follows_history(x->peers))
                 return 0;
 
         FOREACH_ITEM (host, &history->last, hosts) {
@@ -376,7 +378,7 @@ static int wait_for_return(Work *w, char *const *watched, uint64_t pause) {
 }
 
 int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
-        uint64_t deadline = now_boot() + WATCH_TIMEOUT, pause = WATCH_INTERVAL;
+        uint64_t deadline = now_boot() + WATCH_TIMEOUT, pause = WATCH_INTERVAL, warn_at = now_boot() + RETURN_GRACE;
 
         while (now_boot() < deadline) {
                 _cleanup_(exchange_freep) Exchange *x = NULL;
@@ -393,6 +395,13 @@ int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
 
                 if (!round.again && !round.watched)
                         return 0;
+
+                if (x->peers->verdict == ORDER_WAITS && now_boot() > warn_at) {
+                        warn_of_peer(x->peers,
+                                     "a job has gone on without it, but no member with a quorum confirms that "
+                                     "to this host; see: dhetcd doctor");
+                        warn_at = UINT64_MAX;
+                }
 
                 FOREACH_PEER (p, x)
                         host_client_disconnect(p->client);

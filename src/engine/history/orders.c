@@ -101,13 +101,23 @@ static bool has_data(const Peer *p) {
         return streq(p->facts.data_directory.state, "in-use");
 }
 
-/* A job that has locked the host may have given it other data, and an interrupted order may have moved the data. */
-static bool is_in_hands_of_job(const Peer *p) {
+/* The job that gave the order, or the stuck one that it has ended, may have given the host other data. An order that
+ * has failed halfway has moved the data already. */
+static bool is_in_hands_of_job(const Peer *p, const EntryHost *self) {
         _cleanup_(history_entry_done) HistoryEntry entry = {};
 
-        if (p->facts.lock.job)
-                return history_find_job(&p->source->history, p->facts.lock.job, 0, &entry) > 0;
-        return p->status.state.failure && !has_data(p);
+        if (!p->facts.lock.job)
+                return p->status.state.failure && !has_data(p);
+        return history_find_job(&p->source->history, p->facts.lock.job, 0, &entry) > 0 &&
+               streq(entry.job, self->left_by);
+}
+
+/* A former member that a job has tried to add again has only that job to roll back. */
+static bool has_job_to_undo(const Peer *p) {
+        _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+        return p->facts.lock.job && history_find_job(&p->source->history, p->facts.lock.job, 0, &entry) > 0 &&
+               entry.back;
 }
 
 static bool is_stranger(const Peer *p, const EntryHost *self) {
@@ -115,7 +125,7 @@ static bool is_stranger(const Peer *p, const EntryHost *self) {
 
         if (p->facts.cluster_id && !streq(p->facts.cluster_id, last->cluster_id))
                 return true;
-        if (!has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p))
+        if (!has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p, self))
                 return false;
         return !is_configured_with_giver(p, self);
 }
@@ -131,16 +141,25 @@ static bool is_member_again(const Peer *p, const EntryHost *self, const EtcdMemb
 
 /* ---- the verdict ---- */
 
-/* A member that could serve beside the cluster is one side of a split. etcd keeps out one that it has removed. */
+/* etcd keeps out a member that it has removed. It cannot keep out those of a cluster that another has replaced. */
+static bool could_serve_beside(const Peer *p, const EntryHost *self) {
+        _cleanup_(history_entry_done) HistoryEntry left_by = {};
+
+        return self->left_out ||
+               (history_find_job(&p->source->history, self->left_by, 0, &left_by) > 0 && left_by.founds);
+}
+
 static OrderVerdict judge_without_order(const Exchange *x, const Peer *p, const EntryHost *self,
                                         const EtcdMembers *list) {
-        if (!has_data(p) || peer_is_switched_off(p))
+        if (peer_is_switched_off(p))
                 return ORDER_VOID;
+
+        /* The data may be out of sight only for now, as while the unit waits for its file system. */
+        if (!has_data(p))
+                return p->facts.config_error || p->facts.unit.job ? ORDER_WAITS : ORDER_VOID;
         if (!list)
                 return peer_was_reported(x, p, self) ? ORDER_HELD : ORDER_WAITS;
-        if (self->left_out || (p->facts.identity.cluster_id != 0 && p->facts.identity.cluster_id != list->cluster_id))
-                return ORDER_HELD;
-        return ORDER_UNPROVEN;
+        return could_serve_beside(p, self) ? ORDER_HELD : ORDER_UNPROVEN;
 }
 
 static OrderVerdict judge_former_member(Exchange *x, const Peer *p, const EntryHost *self) {
@@ -148,6 +167,9 @@ static OrderVerdict judge_former_member(Exchange *x, const Peer *p, const EntryH
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
         bool named;
 
+        named = has_named_member(p, self) || is_in_hands_of_job(p, self);
+        if (!named && has_job_to_undo(p))
+                return ORDER_VOID;
         if (is_stranger(p, self))
                 return ORDER_STRANGER;
 
@@ -159,7 +181,6 @@ static OrderVerdict judge_former_member(Exchange *x, const Peer *p, const EntryH
         if (self->abandoned && streq(self->left_by, x->job))
                 return ORDER_DUE;
 
-        named = has_named_member(p, self) || is_in_hands_of_job(p);
         if (!named || !exchange_awaits(x, &p->source->history, self) ||
             (list && !is_list_of_giver(list, last, &self->identity)))
                 return judge_without_order(x, p, self, list);
@@ -204,12 +225,17 @@ void peer_judge_order(Exchange *x, Peer *p) {
         if (!self || history_missed_by(offer, self) < first_missed(p) || (p->old && !exchange_awaits(x, offer, self)))
                 return;
 
+        /* A member that stays has an order only from a person's change of the members. */
+        if (!self->left_by &&
+            (!self->member || !changed || changed->number < first_missed(p) || streq(changed->kind, ENTRY_ADOPTION)))
+                return;
+
         p->expelled = self->left_by;
         if (p->source == p && p->status.verdict)
                 p->verdict = verdict_from_string(p->status.verdict);
         else if (self->left_by)
                 p->verdict = judge_former_member(x, p, self);
-        else if (self->member && changed && changed->number >= first_missed(p))
+        else
                 p->verdict = judge_member(x, p, self);
 
         /* Release 1.2.0 would take the entries themselves for an order. */

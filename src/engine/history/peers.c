@@ -51,6 +51,13 @@ static bool has_config_of_other_host(const Peer *p) {
         return p->own && p->facts.has_config && address_is_local(p->address) <= 0;
 }
 
+static bool awaits_any_host(const Peer *p) {
+        FOREACH_ITEM (host, &p->history.last, hosts)
+                if (host_is_awaited(&p->status.state, host))
+                        return true;
+        return false;
+}
+
 bool peer_follows_history(const Peer *p) {
         const EntryHost *self = peer_in_entry(p, &p->history.last);
 
@@ -58,6 +65,10 @@ bool peer_follows_history(const Peer *p) {
                 return true;
         if (has_config_of_other_host(p))
                 return false;
+
+        /* A former member may have the only ssh key, with which other lost members are found. */
+        if (p->expelled || (p->facts.left_by && awaits_any_host(p)))
+                return true;
         return (self && (self->member || p->status.state.behind > 0)) || p->facts.lock.job;
 }
 

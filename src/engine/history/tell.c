@@ -9,6 +9,7 @@
 #include "disk/outbox.h"
 #include "engine/member-stop.h"
 #include "inspect/checks/check.h"
+#include "protocol/method-files.h"
 
 /* The first line of the text is a mail's subject. */
 static void tell(EventKind kind, const char *job, const char *address, char *owned_text) {
@@ -36,8 +37,11 @@ static char *name_job(const History *h, const char *job) {
         return format("job %s (%s, requested by %s on %s)", job, SHORT(e.kind), SHORT(e.requested_by.user), e.host);
 }
 
-static char *advise_on_files(const char *snapshot) {
-        if (!snapshot || path_exists(snapshot) <= 0)
+/* Returns "" unless this host has the snapshot from before that step of the job. */
+static char *advise_on_files(const char *job, const char *step) {
+        _cleanup_free_ char *snapshot = format("%s/%s/" SNAPSHOTS_FOLDER "/%s", DHETCD_HOST_DIR, job, step ?: "");
+
+        if (!step || !snapshot || path_exists(snapshot) <= 0)
                 return strdup("");
         return format("\nTo put its previous files back, run on that host: tar -C %s/files -c . | tar -C / -x "
                       "--no-overwrite-dir",
@@ -51,22 +55,19 @@ static const char *find_retired_data(const HostFacts *facts, const char *job) {
         return NULL;
 }
 
-void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *snapshot) {
-        _cleanup_free_ char *job = name_job(h, host->left_by), *files = advise_on_files(snapshot);
+void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *step) {
+        _cleanup_free_ char *job = name_job(h, host->left_by), *files = advise_on_files(host->left_by, step);
         const char *aside = shell_word(find_retired_data(facts, host->left_by), NULL);
         const char *suffix = aside ? strstr(aside, ".dhetcd-") : NULL;
-        _cleanup_free_ char *kept = strdup(""), *move = strdup("");
+        _cleanup_free_ char *kept = suffix ? format(" The data is kept in %s.", aside) : strdup("");
+        _cleanup_free_ char *move =
+                suffix ? format("mv -T %s %.*s && ", aside, (int) (suffix - aside), aside) : strdup("");
 
-        if (!facts->has_config || streq(facts->unit.active_state, "active") || (!suffix && !snapshot))
+        if (!job || !files || !kept || !move)
                 return;
 
-        if (suffix) {
-                free(kept);
-                free(move);
-                kept = format(" The data is kept in %s.", aside);
-                move = format("mv -T %s %.*s && ", aside, (int) (suffix - aside), aside);
-        }
-        if (!job || !files || !kept || !move)
+        /* The folder of the data or the snapshot shows that the order was carried out. */
+        if (!facts->has_config || streq(facts->unit.unit_file_state, "enabled") || (!suffix && !*files))
                 return;
 
         tell(EVENT_MEMBER_STOPPED, host->left_by, host->address,
@@ -78,11 +79,11 @@ void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *fact
                     kept, host->address, move, files));
 }
 
-void tell_of_update(const History *h, const char *job, const char *address, const char *snapshot) {
-        _cleanup_free_ char *name = name_job(h, job), *files = advise_on_files(snapshot);
+void tell_of_update(const History *h, const char *job, const char *address, const char *step) {
+        _cleanup_free_ char *name = name_job(h, job), *files = advise_on_files(job, step);
 
         if (name && files)
-                tell(EVENT_HOST_RETURNED, job, address,
+                tell(EVENT_HOST_RESTORED, job, address,
                      format("%s returned, and its config.yaml and client folders were updated to the present members.\n"
                             "This was ordered by %s.%s",
                             address, name, files));
@@ -92,9 +93,8 @@ void tell_of_job_end(const History *h, const char *job, const char *address, con
         _cleanup_free_ char *name = name_job(h, job);
 
         if (name)
-                tell(EVENT_HOST_RETURNED, job, address,
-                     format("%s returned, and has %s job %s.\nIt was still locked by %s, which had ended without it. "
-                            "%s",
+                tell(EVENT_HOST_RESTORED, job, address,
+                     format("%s returned, and has %s job %s.\nIt still had the lock of %s, which has ended. %s",
                             address, deed, job, name, undo ?: "See: dhetcd history"));
 }
 
@@ -102,9 +102,9 @@ void tell_of_unproven_order(const History *h, const EntryHost *host) {
         _cleanup_free_ char *name = name_job(h, host->left_by);
 
         if (name)
-                tell(EVENT_HOST_RETURNED, host->left_by, host->address,
+                tell(EVENT_HOST_LEFT_OUT, host->left_by, host->address,
                      format("%s returned with etcd's data, but is no longer a member.\n"
-                            "Nothing was changed, since it is unknown whether this is the member that %s removed.\n"
-                            "To stop it, run on that host: systemctl disable --now " DH_ETCD_UNIT,
+                            "Nothing was changed, since no order of %s is known to apply to that data.\n"
+                            "If it must not serve, run on that host: systemctl disable --now " DH_ETCD_UNIT,
                             host->address, name));
 }

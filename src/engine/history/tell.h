@@ -6,12 +6,12 @@
 #include "disk/history/history.h"
 #include "protocol/host-facts.h"
 
-/* `facts` are those of the host afterwards; nothing is told unless they show the stop. `snapshot` has the host's
- * previous files, and is NULL if it is not on this host. */
-void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *snapshot);
+/* `facts` are those of the host afterwards; nothing is told unless they show the stop. `step` has changed the host's
+ * files, and is NULL if it is not known. */
+void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *facts, const char *step);
 
 /* A member's files have got the members that the job left. */
-void tell_of_update(const History *h, const char *job, const char *address, const char *snapshot);
+void tell_of_update(const History *h, const char *job, const char *address, const char *step);
 
 /* `deed` says what the host has done about the job that had locked it, and `undo` is a sentence or NULL. */
 void tell_of_job_end(const History *h, const char *job, const char *address, const char *deed, const char *undo);

@@ -467,7 +467,7 @@ static int add_history(HostFacts *facts) {
 
         /* A copy of a member's machine has the history of the original cluster, until its first job. */
         self = entry_own_host(last);
-        is_copy = facts->has_config && !self;
+        is_copy = facts->has_config && history.n > 0 && !self;
         if (is_copy)
                 status.state.rivals = NULL;
 
@@ -495,8 +495,6 @@ static int add_history(HostFacts *facts) {
                 facts->awaited = pool_texts(&facts->pool, awaited);
         if (last->origin && self && self->member) {
                 facts->origin.job = pool_text(&facts->pool, last->origin->job);
-                facts->origin.kind = pool_text(&facts->pool, last->origin->kind);
-                facts->origin.usec = (int64_t) last->origin->usec;
                 facts->origin.left_out = pool_texts(&facts->pool, left_out);
         }
 

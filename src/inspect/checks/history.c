@@ -71,8 +71,8 @@ void check_awaited_runs(Examiner *e) {
 
         STRV_FOREACH (address, e->view->awaited_running)
                 finding_command(finding_add(e, *address, NULL,
-                                            "a job has gone on without this member, and its peer port answers. If it "
-                                            "has the old data, it is stopped once dhetcd can log in there; see: "
+                                            "a job has gone on without this member, its peer port answers, and it has "
+                                            "not been stopped; see: "
                                             "journalctl -u " HISTORY_UNIT),
                                 NULL, "dhetcd abandon %s # if the address belongs to another machine by now", *address);
 }

@@ -95,8 +95,16 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
         if (!e->view->cluster.list || e->view->n_sides > 0)
                 return;
 
+        /* An old member has returned after a restore by hand. It cannot join a cluster that does not list it. */
+        if (!m)
+                return finding_command(
+                        find_in_journal(e, h, "cluster ID mismatch"), h->address,
+                        "systemctl disable --now %s # if the cluster that does not list this host is the "
+                        "current one",
+                        DH_ETCD_UNIT);
+
         /* The line may be about another host, and etcd lets no member that has once started join without its data. */
-        if (m && m->health != MEMBER_NOT_STARTED)
+        if (m->health != MEMBER_NOT_STARTED)
                 return finding_command(find_in_journal(e, h, "cluster ID mismatch"), NULL,
                                        "dhetcd cluster # only if that host has another cluster's data: dhetcd replace "
                                        "--move-data-aside %s %s",

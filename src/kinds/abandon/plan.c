@@ -141,7 +141,8 @@ static int check_keeper(Peer *keeper, char **reterr) {
 /* A silent member has the cluster ID of its side, as far as any host has seen that. */
 static MemberIdentity identity_of(const Peer *p, const Peer *named, const Peer *keeper) {
         const EntryHost *known = entry_find_host(&keeper->history.last, p->address);
-        uint64_t cluster_id = named->facts.identity.cluster_id ?: keeper->status.state.rivals_cluster_id;
+        uint64_t cluster_id =
+                named->facts.identity.cluster_id ?: etcd_id_from_text(keeper->status.state.rivals_cluster_id);
 
         if (peer_answers(p))
                 return p->facts.identity;
@@ -391,8 +392,8 @@ static int start_if_exited(const Start *s, char **reterr) {
                 return r;
 
         if (!streq(facts.lock.job, w->job) &&
-            !(streq(facts.unit.active_state, "inactive") && streq(facts.unit.unit_file_state, "enabled") &&
-              streq(facts.data_directory.state, "in-use")))
+            (streq(facts.unit.active_state, "active") || !streq(facts.unit.unit_file_state, "enabled") ||
+             !streq(facts.data_directory.state, "in-use")))
                 return 0;
 
         r = host_client_set_coordinator(host, s->coordinator);
@@ -415,6 +416,7 @@ static int start_if_exited(const Start *s, char **reterr) {
 static void run_start(void *item) {
         Start *s = item;
 
+        free(TAKE_PTR(s->why));
         s->result = start_if_exited(s, &s->why);
 }
 
@@ -431,6 +433,13 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
                 if (peer_answers(p) && entry_has_member(&peer_goal(keeper)->last, p->address))
                         starts[n++] = (Start){ w, x->peers->address, p };
         run_in_parallel(run_start, starts, n, sizeof(Start));
+
+        /* A member that was still exiting has been passed over, and the others have waited for it in vain. */
+        for (Start *s = starts; s < starts + n; s++)
+                if (s->result < 0) {
+                        run_in_parallel(run_start, starts, n, sizeof(Start));
+                        break;
+                }
 
         for (Start *s = starts; s < starts + n; s++) {
                 if (s->result < 0)
@@ -453,6 +462,13 @@ static int report_tasks(Work *w, char **reterr) {
                                   format("etcd still lists %s as a member. Run on %s", *address, notes.keeper),
                                   format("dhetcd remove %s", *address));
         return tasks_report(w, &tasks, reterr);
+}
+
+static const char *fate_of_silent(const AbandonNotes *notes) {
+        FOREACH_ITEM (member, notes, members)
+                if (member->identity.cluster_id == 0)
+                        return "; unreachable, and stopped or reported on their return: ";
+        return "; unreachable, and stopped on their return: ";
 }
 
 static int stop_apply(void *world, char **reterr) {
@@ -506,7 +522,7 @@ static int stop_apply(void *world, char **reterr) {
 
         return note_summary(w, reterr, "the cluster on %s stays%s%s%s%s", notes.keeper,
                             stopped ? "; stopped, with their data kept: " : "", now,
-                            silent ? "; unreachable, and stopped on their return: " : "", later);
+                            silent ? fate_of_silent(&notes) : "", later);
 }
 
 static const Step step_find_sides = {

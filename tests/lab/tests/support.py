@@ -172,6 +172,7 @@ class LabCase(unittest.TestCase):
                                                 "_COMM=dhetcd-worker", "+", "_COMM=dhetcdd", "+", "_COMM=dhetcd"],
                                     check=False).stdout, file=sys.stderr)
                 history = "systemctl status dhetcd-history | grep -v conf; cat /var/lib/dhetcd/history-state.json"
+                history += "; systemctl status -n 3 dh-etcd"
                 print(self.lab.exec(host.name, ["sh", "-c", history], check=False).stdout, file=sys.stderr)
 
     # -- doing ------------------------------------------------------------------------------

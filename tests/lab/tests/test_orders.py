@@ -26,6 +26,7 @@ class Told(HistoryCase):
         return self.warnings(host)
 
     def wait_until_heard(self, host="dh1"):
+        by_hand.fire_recover_timer(self.lab, host)
         self.wait(f"{host} waits for nobody", self.lab.host(host).path("/run/dhetcd/in-line").exists)
 
 
