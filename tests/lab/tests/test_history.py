@@ -305,20 +305,16 @@ class UpgradeWhileWatching(HistoryCase, UpgradeCase):
         self.assertEqual([(c["job"], c["kind"], len(c["missed"])) for c in self.history()],
                          [(job, self.command[0], len(self.gone))])
         self.put("dh1", "current")
-        self.bring_back()
-        for host in self.gone:
-            self.wait(f"{host} is stopped", lambda host=host: self.unit(host) == ["inactive", "disabled"]
-                      and not self.lab.host(host).path(LOCK).exists())
-        if self.release == "1.0.0":  # it cannot edit its client folders
-            self.upgrade("dh3")
-            self.lab.exec("dh3", ["systemctl", "start", "dhetcd-recover.service"])  # as its timer does
+        self.on(*self.gone)
+        self.check_return()
+
+    def check_return(self):
+        """Nothing shows the IDs of their data, so a person decides."""
+        self.wait("dh1 reports both", lambda: len(self.state("dh1").get("rivals", [])) == 2)
+        self.assertEqual([self.unit(host)[1] for host in self.gone], ["enabled"] * 2)
+        self.do("abandon", "--yes", address(2))
         self.wait_retired(*self.gone)
         self.assertEqual(self.get("dh3"), "current")
-
-    def bring_back(self):
-        self.wait("dh1 has found them off",
-                  lambda: "Waiting for" in self.lab.exec("dh1", ["systemctl", "status", "dhetcd-history"]).stdout)
-        self.on(*self.gone)
 
 
 class UpgradeAfterRemoval(UpgradeWhileWatching):
@@ -326,9 +322,10 @@ class UpgradeAfterRemoval(UpgradeWhileWatching):
     packages = (release, "present")
     gone, command = ("dh3",), ("remove", "--yes", address(3))
 
-    def bring_back(self):
-        self.on(*self.gone)
+    def check_return(self):
         self.lab.exec("dh1", ["systemctl", "start", "dhetcd-recover.service"])  # as its timer does
+        self.wait("dh1 reports it", lambda: "systemctl disable --now" in self.lab.journal("dh1", "-p", "warning"))
+        self.assertEqual(self.unit("dh3")[1], "enabled")
 
 
 if __name__ == "__main__":
