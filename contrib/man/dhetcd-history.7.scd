@@ -79,7 +79,7 @@ shows that this cluster may be in use. Each of these shows it:
 - A majority of its members had run for as long, until etcd made one of them exit; see below.
 
 Then nothing is stopped. Both sides log *CLUSTER_SPLIT* and notify, and jobs that would span both are refused. *dhetcd doctor* shows
-the members, revision, keys and last entry of each side. Choose one, and name any member of the other:
+the members, revision, keys and last entry of each side, beginning with one that does not serve. Choose one, and name any member of the other:
 
 	dhetcd abandon ADDRESS
 

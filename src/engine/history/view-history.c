@@ -110,6 +110,15 @@ static int take_sides(Exchange *x, View *v) {
         /* Every host names a side by the same member. */
         for (size_t i = 0; i < v->n_sides; i++)
                 strv_sort(v->sides[i].members);
+
+        /* The first command that a person reads gives up a side that does not serve, if there is one. */
+        for (size_t i = 1; i < v->n_sides; i++)
+                if (v->sides[0].serves && !v->sides[i].serves) {
+                        ViewSide first = v->sides[0];
+
+                        v->sides[0] = v->sides[i];
+                        v->sides[i] = first;
+                }
         return 0;
 }
 
