@@ -157,7 +157,7 @@ inline meet(h, x) {
     fi;
     /* An abandoned member may be listed still. It belongs to the cluster if its own configuration says so. */
     listed = HAS(voters[side[h]], x) &&
-             (!HAS(entry[e].abandoned, x) || cluster_id[side[x]] == cluster_id[side[h]] && HAS(config[x], h));
+             (!HAS(entry[e].abandoned, x) || cluster_id[side[x]] == cluster_id[side[h]] && (config[x] & entry[e].members));
     due = !HAS(heard[from], x);
 #ifdef NO_WITHIN
     within = true;
