@@ -43,7 +43,7 @@ them, and again before it unlocks the hosts. If a check newly fails then, the jo
 ## etcd's account
 
 etcd's account is the *User=* of _dh-etcd.service_, with its *Group=* and *SupplementaryGroups=*, drop-ins included. On a host
-that has no unit yet, it is the owner of config.yaml, unless that is root or DH_ADMIN_USER; then it is the user _etcd_. If the
+that has no unit yet, or whose unit starts another program than etcd as root, it is the owner of config.yaml, unless that is root or DH_ADMIN_USER; then it is the user _etcd_. If the
 unit that the vendor's script installs has another user, that user gets the data directory, and a script that has failed is run
 once more.
 

@@ -134,9 +134,14 @@ login shell before the connection is established is ignored.
 *WritePaths=*
 	More files and directories that the vendor's scripts may change on the host itself, separated by spaces (*dhetcd-steps*(7)). They are
 	snapshotted before each script, and restored by a rollback. For a file, or a path that does not exist yet, the directory above is writable, and
-	only the path itself is restored. The generator and the packager write to copies of these directories, which tells their
-	changes from those of other programs. The script that enables etcd writes in place: a rollback keeps and reports the files that
-	have appeared in such a directory while it ran, unless their names begin with "dh-etcd". It restores those that were changed in that time, by whichever program. A job that fails with "Read-only file system" prints the line to set. Read on the host concerned. Default: none.
+	only the path itself is restored. A job that fails with "Read-only file system" prints the line to set.
+
+	The generator and the packager write to copies of these directories, which tells their changes from those of other programs. A
+	changed file is then replaced by a rename, and what a failed script has written is discarded. The script that enables etcd writes
+	in place. A rollback keeps and reports the files that have appeared while that script ran, unless their names begin with "dh-etcd"
+	or the listed directory itself is new. It restores the files that were changed in that time, by whichever program.
+
+	Read on the host concerned. Default: none.
 
 *CopyPaths=*
 	More directories of which the scripts get copies to write to, separated by spaces. Each must exist. What a script writes there is

@@ -39,7 +39,9 @@ bool unit_has_processes(const UnitState *s) {
 const char *unit_user(const UnitState *s) {
         if (!streq(s->load_state, "loaded") || !s->user)
                 return NULL;
-        return *s->user ? s->user : "root";
+        if (*s->user && !streq(s->user, "root") && !streq(s->user, "0"))
+                return s->user;
+        return s->program && streq(strrchr(s->program, '/'), "/etcd") ? "root" : NULL;
 }
 
 /* Reads a variant of a string or of an array; else skips it. */

@@ -43,7 +43,8 @@ bool unit_runs(const UnitState *s);
 /* Like unit_runs(), but also true while the unit is stopping. */
 bool unit_has_processes(const UnitState *s);
 
-/* Returns the User= of a service, which may be a number, or "root". Returns NULL if there is no such unit. */
+/* Returns the User= of a service, which may be a number, or "root". Returns NULL if there is no such unit, or if
+ * root starts another program than etcd, which may change to any account. */
 const char *unit_user(const UnitState *s);
 
 /* Reads the unit's state from systemd. Blocks for at most 20 s. */

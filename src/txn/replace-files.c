@@ -176,19 +176,19 @@ static int keep_path(Change *c, const char *path) {
         return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
 }
 
-/* A new file is the change's own if it is named like the vendor's unit, or if the snapshot has it, or its folder, as a
+/* A new file or link is the change's own if it is named like the vendor's unit, or if the snapshot has it, or its folder, as a
  * root that was yet to be made. Anybody makes the folder of a unit's drop-ins, though. */
 static bool may_be_foreign(const Change *c, const Difference *d) {
         const char *path = (d->to ?: d->from)->path;
 
-        if (!c->in_place || d->to || !S_ISREG(d->from->st.st_mode))
+        if (!c->in_place || d->to || S_ISDIR(d->from->st.st_mode))
                 return false;
         if (strncmp(strrchr(path, '/'), "/dh-etcd", strlen("/dh-etcd")) == 0)
                 return false;
 
         for (const TreeEntry *e = c->to->entries; e < c->to->entries + c->to->n; e++)
                 if (!tree_is_there(e) && path_is_below(path, e->path))
-                        return strstr(path, ".service.d/");
+                        return strstr(path, ".service.d/") != NULL;
         return true;
 }
 

@@ -134,10 +134,11 @@ static void test_new_files_in_place(void **state) {
         take("before", digest);
         put("tree/a/report", "anybody's", 0600, 7);
         put("tree/a/dh-etcd.env", "the script's", 0600, 7);
+        assert_int_equal(symlink("report", at("tree/a/link")), 0);
         assert_int_equal(snapshot_take_in_place(in_store("before"), NULL, NULL), 1);
 
         assert_true(snapshot_undo(in_store("before"), &kept, NULL) > 0);
-        assert_int_equal(strv_length(kept), 1);
+        assert_int_equal(strv_length(kept), 2);
         assert_int_equal(path_exists(at("tree/a/report")), 1);
         assert_int_equal(path_exists(at("tree/a/dh-etcd.env")), 0);
 }

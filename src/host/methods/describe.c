@@ -539,7 +539,7 @@ static void add_account(HostFacts *facts, const UnitState *u) {
 
         facts->etcd_uid = etcd.uid;
         facts->unit.user = pool_text(&facts->pool, etcd.name);
-        facts->unit.user_changed = u->uid != 0 && u->uid != UINT32_MAX && u->uid != etcd.uid;
+        facts->unit.user_changed = etcd_runs_as_other_account(u, &etcd);
 }
 
 int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {

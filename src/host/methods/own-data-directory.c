@@ -157,6 +157,7 @@ int data_directory_give(const Call *c, const char *path, const ServiceAccount *e
 }
 
 int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
         ServiceAccount etcd;
         DataPlace p;
         int r;
@@ -165,9 +166,18 @@ int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0)
                 return r;
+
+        r = etcd_account_of_unit(&unit, &etcd, reterr);
+        if (r < 0)
+                return r;
+
+        /* The doctor of dhetcd 1.2 asks for this whatever the unit's account is. */
+        if (!unit_user(&unit) || etcd.uid == 0 || etcd_runs_as_other_account(&unit, &etcd))
+                return fail(reterr, -EUCLEAN,
+                            "it is unknown which account needs the data; see: systemctl cat " DH_ETCD_UNIT);
 
         return data_directory_give(c, p.path, &etcd, /* noted= */ true, reterr);
 }

@@ -213,14 +213,14 @@ static int record_result(const Call *c, const char *step, const void *record, ch
         if (!path)
                 return -ENOMEM;
 
-        STRV_FOREACH (root, note->paths)
-                if (strv_append(&roots, *root) < 0)
-                        return -ENOMEM;
-
-        /* Unit files that the snapshot lacks are new. */
-        r = note->units ? add_unit_files(&roots) : 0;
-        if (r < 0)
-                return r;
+        /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots, which include a folder
+         * that an earlier script of the step has made. */
+        if (note->units) {
+                roots = strv_copy(note->paths);
+                r = roots ? add_unit_files(&roots) : -ENOMEM;
+                if (r < 0)
+                        return r;
+        }
 
         r = snapshot_take_in_place(path, roots, reterr);
         if (r < 0)

@@ -19,7 +19,11 @@ void check_config_unusable(Examiner *e, const ViewMember *m, const HostFacts *fa
                 return;
 
         f = finding_add(e, m->address, NULL, "%s", facts->config_error ?: DH_ETCD_CONFIG " does not exist");
-        if (facts->config_error && streq(facts->unit.active_state, "active"))
+        if (!facts->config_error && streq(facts->unit.active_state, "active"))
+                finding_command(f, m->address,
+                                "ls -l %s/ # put the file back by hand; the package would replace the certificates",
+                                DH_ETCD_LATEST);
+        else if (streq(facts->unit.active_state, "active"))
                 finding_command(
                         f, m->address,
                         "cat -n %s # correct it by hand; the package would replace its settings and certificates",
@@ -46,7 +50,12 @@ static const char *find_right_peer_url(const View *v, const ViewMember *m, const
         if (!facts && own && v->cluster.id_is_own && v->cluster.n_members == 1)
                 facts = &own->facts;
 
-        url = facts ? facts->config.initial_advertise_peer_urls : NULL;
+        /* If the member list has an address of the host, it may be config.yaml that is wrong. */
+        if (!facts ||
+            (address_from_url(m->peer_url ?: "", address, &port) >= 0 && strv_contains(facts->addresses, address)))
+                return NULL;
+
+        url = facts->config.initial_advertise_peer_urls;
         if (!url || streq(url, m->peer_url) || address_from_url(url, address, &port) < 0 ||
             !strv_contains(facts->addresses, address))
                 return NULL;
@@ -159,7 +168,7 @@ void check_config_list(Examiner *e, const ViewMember *m, const HostFacts *facts)
         f = finding_add(e, m->address, NULL, "%s: initial-cluster %s", DH_ETCD_CONFIG, wrong);
         finding_command(f, m->address, "grep -A1 '^initial-cluster:' %s # must be: %s", DH_ETCD_CONFIG,
                         shell_word(right, "the members"));
-        if (right && member_works(m) && !m->learner)
+        if (right && member_works(m) && !m->learner && streq(facts->config.name, m->name))
                 finding_fix(f, &(FindingFix){ .initial_cluster = right });
 }
 

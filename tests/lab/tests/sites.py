@@ -142,6 +142,15 @@ sed -i '/^User=/d; /^Group=/d' $ENABLE
     systemctl daemon-reload; systemctl restart dh-etcd; }
 """
 
+# The unit runs as root, and its program changes to the account etcd.
+WRAPPER_CHANGES_THE_ACCOUNT = r"""
+for file in $ENABLE /etc/systemd/system/dh-etcd.service; do
+    [ ! -e $file ] || sed -i '/^User=/d; /^Group=/d
+        s|^ExecStart=|&/usr/bin/setpriv --reuid=etcd --regid=irisadmin --clear-groups |' $file
+done
+! systemctl -q is-active dh-etcd || { systemctl daemon-reload; systemctl restart dh-etcd; }
+"""
+
 ADMIN_HAS_OTHER_IDS = r"""
 [ -e /etc/etcd/dh/latest ] || { usermod -u 4242 irisadmin; groupmod -g 4243 irisadmin; }
 """

@@ -169,6 +169,12 @@ class EtcdAccount(InstallationCase):
     def test_root(self):
         self.works(sites.ETCD_RUNS_AS_ROOT, added=self.doctor_leaves_it_alone)
 
+    def test_wrapper_changes_the_account(self):
+        def data_is_etcds():
+            self.assertEqual(self.sh("dh2", "find /var/lib/etcd/dh ! -user etcd"), "")
+
+        self.works(sites.WRAPPER_CHANGES_THE_ACCOUNT, added=data_is_etcds)
+
     def test_changed_while_it_runs(self):
         self.sh("dh1", "sed -i s/^User=etcd/User=daemon/ /etc/systemd/system/dh-etcd.service; systemctl daemon-reload")
         self.assertIn("still runs as the former User=", " ".join(self.dhetcd("doctor", "--fix").stdout.split()))
