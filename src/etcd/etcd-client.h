@@ -68,7 +68,6 @@ DEFINE_CLEANUP(EtcdMembers *, etcd_members_free)
 const EtcdMember *etcd_members_find_peer(const EtcdMembers *m, const char *peer_url); /* NULL where none; borrowed */
 const EtcdMember *etcd_members_find_address(const EtcdMembers *members, const char *address); /* of its peer URL */
 const EtcdMember *etcd_members_find_id(const EtcdMembers *m, uint64_t id);
-void etcd_members_drop(EtcdMembers *m, const EtcdMember *one); /* off this list; `one` is not valid any more */
 
 typedef struct EtcdStatus {
         uint64_t cluster_id, member_id, leader; /* leader 0: none known */

@@ -35,14 +35,6 @@ const EtcdMember *etcd_members_find_peer(const EtcdMembers *m, const char *peer_
         return NULL;
 }
 
-void etcd_members_drop(EtcdMembers *m, const EtcdMember *one) {
-        size_t i = (size_t) (one - m->items);
-
-        member_done(m->items + i);
-        m->n--;
-        memmove(m->items + i, m->items + i + 1, (m->n - i) * sizeof(EtcdMember));
-}
-
 const EtcdMember *etcd_members_find_id(const EtcdMembers *m, uint64_t id) {
         for (size_t i = 0; i < m->n; i++)
                 if (m->items[i].id == id)

@@ -87,7 +87,9 @@ bool entry_is_valid(const HistoryEntry *e);
 
 /* Returns whether a person has given up the host's side as it was at that entry of the side's own history. */
 static inline bool host_is_abandoned_at(const EntryHost *host, const char *entry) {
-        return host && host->abandoned && (!host->seen || entry_number(entry) <= entry_number(host->seen));
+        if (!host || !host->abandoned)
+                return false;
+        return !host->seen || streq(entry ?: ENTRY_NONE, host->seen) || entry_number(entry) < entry_number(host->seen);
 }
 
 /* Describes the renewal of which this entry is the first phase. */

@@ -14,8 +14,9 @@ static char *const addresses[] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };
  * Hosts: m member, l leaves, - no part; as a capital, the host is lost.
  * Flags: f founds, o open, b back, i imported, x of another installation, a adopts, h has heard of the first host,
  * ! abandons, a digit ends that job.
- * After !, each + is an entry that the abandoned side was seen to have; without any, all are given up. */
-static void append(History *h, const char *word) {
+ * After !, each + is an entry that the abandoned side was seen to have; without any, all are given up.
+ * With ~ the last one that was seen is of a third history. */
+static void append_beside(History *h, const char *word, const History *other) {
         char job[] = "0000000?", ended[] = "0000000?";
         const char *flags = word + 4, *digit = strpbrk(flags, "123456789");
         char *const ends[] = { ended, NULL };
@@ -63,19 +64,38 @@ static void append(History *h, const char *word) {
                         host->abandoned = true;
                         host->missed = e.number;
                         host->seen = seen > 0 ? pool_format(&e.pool, "%zu-0", seen) : NULL;
+                        if (seen > 0 && seen <= other->n && !strchr(flags, '~')) {
+                                _cleanup_(history_entry_done) HistoryEntry last_seen = {};
+
+                                assert_int_equal(history_get(other, (unsigned) seen, &last_seen), 0);
+                                host->seen = pool_strdup(&e.pool, last_seen.id);
+                        }
                 }
         assert_int_equal(entry_end(&e, h), 0);
         assert_int_equal(history_append(h, &e, NULL), 0);
 }
 
-static History make(const char *words) {
+static void append(History *h, const char *word) {
+        append_beside(h, word, &(History){});
+}
+
+static History make_beside(const char *words, const History *other) {
         _cleanup_free_ char *copy = strdup(words);
         History h = {};
         char *rest;
 
         for (char *word = strtok_r(copy, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
-                append(&h, word);
+                append_beside(&h, word, other);
         return h;
+}
+
+static History make(const char *words) {
+        return make_beside(words, &(History){});
+}
+
+static void remake(History *h, const char *words, const History *other) {
+        history_done(h);
+        *h = make_beside(words, other);
 }
 
 static void test_compare(void **state) {
@@ -92,6 +112,7 @@ static void test_compare(void **state) {
                 { "2Lmm 3Lmm!", "1mLLf", KIN_AHEAD },
                 { "2Lmm!+", "1mmmi 3mLLfi", KIN_AHEAD },
                 { "2Lmm!+", "1mLLf", KIN_AHEAD },
+                { "2Lmm!+~", "1mLLf", KIN_SPLIT },
                 { "2Lmm!+", "1mLLf 3m--", KIN_SPLIT },       /* the abandoned side has gone on */
                 { "2Lmm!+ 4-mmh", "1mLLf 3m--", KIN_SPLIT }, /* also after it was heard of */
                 { "2Lmm!+ 4Lmm!++", "1mLLf 3m--", KIN_AHEAD },
@@ -112,6 +133,12 @@ static void test_compare(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(history_done) History a = make(table[i].a), b = make(table[i].b);
                 Kinship there, back;
+
+                /* Each history may name entries of the other, whose IDs depend on it in turn. */
+                for (int round = 0; round < 2; round++) {
+                        remake(&a, table[i].a, &b);
+                        remake(&b, table[i].b, &a);
+                }
 
                 assert_int_equal(history_compare(&a, &b, &there), 0);
                 assert_int_equal(history_compare(&b, &a, &back), 0);

@@ -73,6 +73,10 @@ static inline bool peer_is_off(const Peer *p) {
         return p->error == -EHOSTUNREACH || p->error == -ETIMEDOUT || p->error == -ECONNRESET;
 }
 
+static inline bool peer_has_data(const Peer *p) {
+        return streq(p->facts.data_directory.state, "in-use");
+}
+
 static inline bool peer_is_held(const Peer *p) {
         return p->verdict == ORDER_HELD;
 }

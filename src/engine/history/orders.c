@@ -97,17 +97,13 @@ static bool has_named_member(const Peer *p, const EntryHost *self) {
         return self->identity.member_id != 0 || self->abandoned || is_configured_with_giver(p, self);
 }
 
-static bool has_data(const Peer *p) {
-        return streq(p->facts.data_directory.state, "in-use");
-}
-
 /* The job that gave the order, or the stuck one that it has ended, may have given the host other data. An order that
  * has failed halfway has moved the data already. */
 static bool is_in_hands_of_job(const Peer *p, const EntryHost *self) {
         _cleanup_(history_entry_done) HistoryEntry entry = {};
 
         if (!p->facts.lock.job)
-                return p->status.state.failure && !has_data(p);
+                return p->status.state.failure && !peer_has_data(p);
         return history_find_job(&p->source->history, p->facts.lock.job, 0, &entry) > 0 &&
                streq(entry.job, self->left_by);
 }
@@ -125,7 +121,7 @@ static bool is_stranger(const Peer *p, const EntryHost *self) {
 
         if (p->facts.cluster_id && !streq(p->facts.cluster_id, last->cluster_id))
                 return true;
-        if (!has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p, self))
+        if (!peer_has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p, self))
                 return false;
         return !is_configured_with_giver(p, self);
 }
@@ -155,7 +151,7 @@ static OrderVerdict judge_without_order(const Exchange *x, const Peer *p, const 
                 return ORDER_VOID;
 
         /* The data may be out of sight only for now, as while the unit waits for its file system. */
-        if (!has_data(p))
+        if (!peer_has_data(p))
                 return p->facts.config_error || p->facts.unit.job ? ORDER_WAITS : ORDER_VOID;
         if (!list)
                 return peer_was_reported(x, p, self) ? ORDER_HELD : ORDER_WAITS;

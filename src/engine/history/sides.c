@@ -153,7 +153,10 @@ int exchange_judge(Exchange *x) {
         return work_sleep(x->work, 0);
 }
 
+/* A host without data is no side, whatever history it has. */
 static bool stands_for_a_side(const Peer *p) {
+        if (host_facts_known(&p->facts) && !peer_has_data(p) && peer_is_switched_off(p))
+                return false;
         return peer_answers(p) && (peer_is_held(p) || is_member_in(p, peer_goal(p)));
 }
 

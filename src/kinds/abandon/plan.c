@@ -424,7 +424,7 @@ static void run_start(void *item) {
  * removed, and exit. They need each other to start. */
 static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         Start starts[ELEMENTSOF(x->peers)];
-        size_t n = 0;
+        size_t n = 0, failed = 0;
 
         if (!streq(peer_goal(keeper)->last.job, w->job)) /* this job was recovered after a later one */
                 return;
@@ -436,10 +436,9 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
 
         /* A member that was still exiting has been passed over, and the others have waited for it in vain. */
         for (Start *s = starts; s < starts + n; s++)
-                if (s->result < 0) {
-                        run_in_parallel(run_start, starts, n, sizeof(Start));
-                        break;
-                }
+                failed += s->result < 0;
+        if (failed > 0 && failed < n)
+                run_in_parallel(run_start, starts, n, sizeof(Start));
 
         for (Start *s = starts; s < starts + n; s++) {
                 if (s->result < 0)
