@@ -4,7 +4,7 @@
 import re
 import unittest
 
-from history_case import BUILD, CTL, ENDPOINTS, HISTORY, HistoryCase, SequenceCase
+from history_case import BUILD, ENDPOINTS, HISTORY, HistoryCase, SequenceCase
 from support import REFUSED, address
 from upgrade import SHAPE, UpgradeCase
 
@@ -12,6 +12,7 @@ from dhlab import by_hand
 
 ALL = ("dh1", "dh2", "dh3")
 SERVING = ["active", "enabled"]
+INSTALL = "/usr/illumon/latest/install"
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 
 
@@ -168,8 +169,13 @@ class Copies(Told, SequenceCase):
         """As dhetcd-history(7) describes it."""
         self.put("dh1", "exported")
         self.do("defrag", "--yes", "--force")
-        by_hand.clone(self.lab, "dh1", "dh4")
-        self.lab.exec("dh4", [CTL, "del", "/k"])
+        by_hand.copy(self.lab, "dh1", "dh4", f"{by_hand.VENDOR_FILES} var/lib/dhetcd")
+        by_hand.sh(self.lab, "dh4", f"""
+            {INSTALL}/etcd/config_generator.sh --self-signed --servers {address(4)} --root-user-dhadmin
+            cd /etc/sysconfig/deephaven/etcd
+            {INSTALL}/config_packager.sh etcd unpackage-server 1
+            {INSTALL}/config_packager.sh etcd unpackage-client
+            {by_hand.ENABLE}""")
         self.said("backup", "--export=/root/export.tar")
         by_hand.copy(self.lab, "dh1", "dh4", "root/export.tar")
         history = self.lab.read("dh1", HISTORY)
