@@ -160,9 +160,11 @@ class Expectation:
         self.now = self.now._replace(disks=self.now.disks | disks)
 
     def clusters_of(self, host: str) -> list[Cluster]:
-        """The clusters that a job of this host may be about."""
+        """The clusters that a job of this host may be about. A host may carry out an order as its job begins."""
         seat = self.last_seats.get(host)
-        if seat and (seat.cluster.is_copy or seat.is_listed and self.seat(host) and not seat.stopped):
+        if seat and seat.cluster.is_copy:
+            return [seat.cluster]
+        if seat and seat.is_listed and self.seat(host) and not seat.stopped and not self.is_superseded(seat.cluster):
             return [seat.cluster]
         return self.sides()
 
