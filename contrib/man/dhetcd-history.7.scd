@@ -92,8 +92,8 @@ A rescue without a backup keeps etcd's cluster ID. So etcd itself tells old memb
 they exit, with their data in place. If their side stays, *abandon* starts them again. To go on with the old members while the rescued
 one is off, first run *dhetcd remove* for it there.
 
-A restore by hand gives no order, and nor does one whose entry was lost. Then nothing is stopped, but the doctor of an old member finds
-both sides by etcd's cluster IDs, and *abandon* works on either.
+A restore or rescue by hand gives no order, and nor does one whose entry was lost. Then nothing is stopped, but the doctor of an old member finds
+both sides by etcd's cluster IDs and member lists, and *abandon* works on either.
 
 One case leaves no trace: a side that was only cut off during the rescue, served on without a boot or a job, and has lost its quorum or
 was restarted just before the sides meet. It is stopped, and its data is kept.

@@ -380,6 +380,23 @@ static int query_members(const Inspector *in, View *v) {
         return 0;
 }
 
+/* A member that was rescued keeps its IDs. Beside the old cluster it has another leader, and a list without the old
+ * members. */
+static bool serves_apart(const Inspector *in, const View *v, const ViewMember *m) {
+        _cleanup_(etcd_members_freep) EtcdMembers *own = NULL;
+
+        FOREACH_VIEW_MEMBER (other, v) {
+                if (!member_works(other) || other->learner || other->status.leader == m->status.leader)
+                        continue;
+                if (!own &&
+                    etcd_member_list(in->etcd, m->endpoint, /* linearizable= */ false, PROBE_TIMEOUT, &own, NULL) < 0)
+                        return false;
+                if (!etcd_members_find_id(own, other->id))
+                        return true;
+        }
+        return false;
+}
+
 /* It comes after the status of all: each question about alarms is a raft entry, and would appear as lag. */
 static int query_alarms(const Inspector *in, View *v) {
         FOREACH_VIEW_MEMBER (m, v) {
@@ -442,6 +459,10 @@ int inspect_members(const Inspector *in, View *v) {
         r = query_members(in, v);
         if (r < 0)
                 return r;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (v->cluster.source == LIST_OF_QUORUM && member_works(m) && serves_apart(in, v, m))
+                        m->health = MEMBER_OTHER;
 
         r = query_alarms(in, v);
         if (r < 0)

@@ -176,8 +176,8 @@ static int keep_path(Change *c, const char *path) {
         return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
 }
 
-/* A new file or link is the change's own if it is named like the vendor's unit, or if the snapshot has it, or its folder, as a
- * root that was yet to be made. Anybody makes the folder of a unit's drop-ins, though. */
+/* A new file or link is the change's own if it is named like the vendor's unit, or if the snapshot has it, or its
+ * folder, as a root that was yet to be made. Anybody makes the folder of a unit's drop-ins, though. */
 static bool may_be_foreign(const Change *c, const Difference *d) {
         const char *path = (d->to ?: d->from)->path;
 

@@ -22,6 +22,7 @@ struct Peer {
         History history;
         HostFacts facts;          /* of other hosts only where the histories differ */
         uint64_t etcd_cluster_id; /* only after exchange_ask_etcd(); 0: unknown */
+        EtcdMembers *list;        /* the same, if its member has a quorum */
 
         /* What follows from all answers. */
         const Peer *source;   /* whose history continues its own; itself if none does */
@@ -117,6 +118,9 @@ bool peer_was_reported(const Exchange *x, const Peer *p, const EntryHost *self);
 bool peer_may_be_in_use(Exchange *x, const Peer *p, const EntryHost *self);
 
 /* ---- orders.c: nothing is changed ---- */
+
+/* Returns the member list of the voter at this URL, or NULL unless it knows a leader. */
+EtcdMembers *exchange_ask_voter(Exchange *x, const char *url);
 
 /* Returns the member list of the cluster that the entry describes, or else of one that serves in its place. Returns
  * NULL if none of the entry's members has a quorum. */

@@ -8,9 +8,8 @@
 
 /* etcd 3.4 has no linearizable member list, and a former member may be unable to log in. So the list is that of a voter
  * which knows a leader. */
-static EtcdMembers *ask_voter(Exchange *x, const EntryHost *voter) {
+EtcdMembers *exchange_ask_voter(Exchange *x, const char *url) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
-        _cleanup_free_ char *url = entry_host_client_url(voter);
         EtcdMembers *members;
 
         if (!url || !exchange_open_etcd(x) || etcd_status(x->work->etcd, url, LIVENESS_TIMEOUT, &status, NULL) < 0)
@@ -30,12 +29,13 @@ EtcdMembers *exchange_ask_members(Exchange *x, const HistoryEntry *e) {
         _cleanup_(etcd_members_freep) EtcdMembers *found = NULL;
 
         FOREACH_ITEM (host, e, hosts) {
+                _cleanup_free_ char *url = entry_host_client_url(host);
                 const Peer *p = exchange_find(x, host->address);
 
                 if (!host->member || (p && peer_is_off(p)) || (found && is_list_of(found, e)))
                         continue;
 
-                EtcdMembers *list = ask_voter(x, host);
+                EtcdMembers *list = exchange_ask_voter(x, url);
                 if (list) {
                         etcd_members_free(found);
                         found = list;

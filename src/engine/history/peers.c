@@ -20,6 +20,7 @@ Exchange *exchange_free(Exchange *x) {
                 history_status_done(&p->status);
                 history_done(&p->history);
                 host_facts_done(&p->facts);
+                etcd_members_free(p->list);
         }
         work_free(x->work);
         free(x);

@@ -78,12 +78,18 @@ static const Peer *choose_source(const Exchange *x, const Peer *p) {
 /* A host that is locked, or has yet to catch up, may be in the middle of a restore. */
 void exchange_ask_etcd(Exchange *x) {
         FOREACH_PEER (p, x) {
+                _cleanup_free_ char *url = peer_client_url(p);
+
                 if (!peer_answers(p) || p->expelled || p->status.state.behind > 0)
                         continue;
                 if (!host_facts_known(&p->facts) && host_describe(p->client, CALL_TIMEOUT, &p->facts, NULL) < 0)
                         continue;
-                if (!p->facts.lock.job && streq(p->facts.unit.active_state, "active"))
-                        p->etcd_cluster_id = peer_etcd_cluster(x, p);
+                if (p->facts.lock.job || !streq(p->facts.unit.active_state, "active"))
+                        continue;
+
+                p->etcd_cluster_id = peer_etcd_cluster(x, p);
+                etcd_members_free(p->list);
+                p->list = exchange_ask_voter(x, url);
         }
         x->work->etcd = etcd_client_free(x->work->etcd);
 }
@@ -171,9 +177,18 @@ static bool is_configured_with(const Peer *p, const Peer *other) {
         return strv_contains(configured, other->address);
 }
 
+/* A rescue keeps the cluster's ID, but the rescued member lists none of the others. */
+static bool omits_member_of(const Peer *p, const Peer *other) {
+        uint64_t id = other->facts.identity.member_id;
+
+        return p->list && other->list && id != 0 && !etcd_members_find_id(p->list, id);
+}
+
 /* A cluster and its copy have the same vendor's ID, but neither names the other's hosts. */
 static bool serve_two_clusters(const Peer *a, const Peer *b) {
-        if (a->etcd_cluster_id == 0 || b->etcd_cluster_id == 0 || a->etcd_cluster_id == b->etcd_cluster_id)
+        if (a == b || a->etcd_cluster_id == 0 || b->etcd_cluster_id == 0)
+                return false;
+        if (a->etcd_cluster_id == b->etcd_cluster_id && !omits_member_of(a, b) && !omits_member_of(b, a))
                 return false;
         return streq(a->facts.cluster_id, b->facts.cluster_id) &&
                (is_configured_with(a, b) || is_configured_with(b, a));

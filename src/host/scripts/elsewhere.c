@@ -213,8 +213,8 @@ static int record_result(const Call *c, const char *step, const void *record, ch
         if (!path)
                 return -ENOMEM;
 
-        /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots, which include a folder
-         * that an earlier script of the step has made. */
+        /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots, which include a
+         * folder that an earlier script of the step has made. */
         if (note->units) {
                 roots = strv_copy(note->paths);
                 r = roots ? add_unit_files(&roots) : -ENOMEM;

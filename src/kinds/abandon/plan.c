@@ -104,17 +104,11 @@ static bool is_going(const Peer *p, const Peer *named, const Peer *keeper) {
                (origin && origin->number > history_common(&named->history, &keeper->history));
 }
 
-/* The history lacks what was changed by hand, so etcd is asked too. */
-static bool is_listed(Exchange *x, const Peer *keeper, const char *address) {
-        _cleanup_free_ char *url = peer_client_url(keeper);
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-
-        if (!peer_knows_member(keeper, address))
-                return false;
-        if (!url || keeper->etcd_cluster_id == 0 || !exchange_open_etcd(x) ||
-            etcd_member_list(x->work->etcd, url, /* linearizable= */ false, LIVENESS_TIMEOUT, &members, NULL) < 0)
-                return true;
-        return etcd_members_find_address(members, address);
+/* The history lacks what was changed by hand, so etcd's list counts where there is one. */
+static bool is_listed(const Peer *keeper, const char *address) {
+        if (keeper->list)
+                return etcd_members_find_address(keeper->list, address) != NULL;
+        return peer_knows_member(keeper, address);
 }
 
 static int check_keeper(Peer *keeper, char **reterr) {
@@ -212,7 +206,7 @@ static int find_sides_apply(void *world, char **reterr) {
                 if (!is_going(p, named, keeper))
                         continue;
                 if (strv_append(&going, p->address) < 0 ||
-                    (is_listed(x, keeper, p->address) && strv_append(&listed, p->address) < 0))
+                    (is_listed(keeper, p->address) && strv_append(&listed, p->address) < 0))
                         return -ENOMEM;
 
                 r = note_going_member(w, p, identity_of(p, named, keeper), reterr);

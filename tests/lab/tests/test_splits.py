@@ -124,3 +124,19 @@ class RestoreWithoutEntry(SequenceCase):
         self.do("abandon", "--yes", address(2))
         self.wait_retired(*OLD)
         self.assertEqual(self.get("dh3"), "restored")
+
+    def test_a_rescue_keeps_the_ids(self):
+        """The members do not reach each other, as after a new CA, so etcd makes none of them exit."""
+        self.off(*OLD)
+        self.do("rescue", "--yes-i-lose-quorum")
+        self.lab.exec("dh1", ["sh", "-ec", f"systemctl stop dhetcd-history; sed -i 1q {HISTORY}; "
+                              "sed -i '/^listen-peer-urls/s/2380/2381/' /etc/etcd/dh/latest/config.yaml; "
+                              "systemctl restart dh-etcd"])
+        self.on(*OLD)
+        self.put("dh2", "old")
+        self.put("dh1", "rescued")
+        sides = [f["host"] for f in self.findings("cluster-split", "dh2") if "dhetcd abandon" in f["command"]]
+        self.assertCountEqual(sides, [address(1), address(2)])
+        self.do("abandon", "--yes", address(2), host="dh2")
+        self.wait_retired(*OLD)
+        self.assertEqual(self.get("dh3"), "rescued")
