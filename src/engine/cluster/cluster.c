@@ -39,13 +39,13 @@ static int status_of(Work *w, const Host *h, EtcdStatus *ret, char **reterr) {
         return check_identity(w, h, ret->cluster_id, reterr);
 }
 
-/* A new node may have taken the job over from the only member. That host stays fenced when it returns, but its etcd may
- * be the only one that can answer. Returns that member, or NULL. */
+/* A new node, or the member that is removed, may have taken the job over from the only member that stays. That host
+ * stays fenced when it returns, but its etcd may be the only one that can answer. Returns that member, or NULL. */
 static Host *fenced_only_member(const Work *w) {
         Host *found = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (h->joins > 0 || !host_is_member(h))
+                if (h->joins > 0 || h->role != ROLE_MEMBER)
                         continue;
                 if (!host_is_lost(h) || !streq(h->address, w->taken_over_from))
                         return NULL;

@@ -70,6 +70,14 @@ class TakeoverByLearner(ShortLife, LabCase):
         self.assertRegex(said, r"--takeover .* -> 11 ")
 
 
+class TakeoverByRemovedMember(ShortLife, LabCase):
+    lab_options = {**ShortLife.lab_options, "hosts": 2, "members": 2}
+
+    def test_the_member_that_stays_returns(self):
+        said = self.live("same-ca; remove dh1 dh2 at=forward.remove-stop.after-intent cut=dh1; defrag dh2; on dh1")
+        self.assertRegex(said, r"--takeover .* -> 11 ")
+
+
 class EndedAddition(ShortLife, LabCase):
     lab_options = {**ShortLife.lab_options, "hosts": 2, "members": 2}
 
