@@ -45,7 +45,7 @@ static Host *fenced_only_member(const Work *w) {
         Host *found = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                if (h->joins > 0 || h->role != ROLE_MEMBER)
+                if (h->joins > 0 || !host_is_member(h) || (h->this_host && host_leaves(h)))
                         continue;
                 if (!host_is_lost(h) || !streq(h->address, w->taken_over_from))
                         return NULL;
