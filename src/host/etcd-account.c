@@ -13,7 +13,9 @@ int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, char **rete
 
         if (!unit_user(unit)) {
                 r = service_account_find("etcd", NULL, NULL, ret, NULL);
-                return r < 0 ? fail(reterr, r, "the user etcd does not exist on this host; install etcd") : 0;
+                if (r < 0)
+                        return fail(reterr, r, "the user etcd does not exist on this host; install etcd");
+                return 0;
         }
 
         r = service_account_find(unit_user(unit), unit->group, unit->groups, ret, reterr);

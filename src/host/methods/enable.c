@@ -123,7 +123,10 @@ static int correct_data_owner(const Call *c, const DataPlace *data, char **reter
                 return 0;
 
         r = data_directory_give(c, path, &etcd, /* noted= */ false, reterr);
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+
+        return 1;
 }
 
 static int run_script(const Call *c, TransferWatch *watch, char **reterr) {

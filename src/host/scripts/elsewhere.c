@@ -266,5 +266,8 @@ int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, c
 
         r = snapshot_change(snapshot, &kept, reterr);
         stage_log_kept(c, kept);
-        return r < 0 ? r : 0;
+        if (r < 0)
+                return r;
+
+        return 0;
 }
