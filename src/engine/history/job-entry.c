@@ -344,12 +344,27 @@ static int take_job_hosts(Work *w, bool removed, HistoryEntry *e) {
         return entry_take_roster(e, &roster, removed);
 }
 
+static bool plan_has_member_of(const PortablePlan *plan, const HistoryEntry *e) {
+        FOREACH_ITEM (host, &plan->plan, hosts)
+                if (host->address && entry_has_member(e, host->address))
+                        return true;
+        return false;
+}
+
+/* Returns whether the members of `last` are all gone, but were adding those of `e`. That happens when a rescue or
+ * restore on a new node ends its stuck addition. Without the mark, `e` would look like a copy's. */
+static bool is_handover(const PortablePlan *stuck, const HistoryEntry *e, const HistoryEntry *last) {
+        return !entries_share_member(e, last) && plan_has_member_of(stuck, last) && plan_has_member_of(stuck, e);
+}
+
 /* The stuck job may have locked hosts that are none of this one's. */
-static int take_ended_job(const Work *w, HistoryEntry *e) {
+static int take_ended_job(const Work *w, const HistoryEntry *last, HistoryEntry *e) {
         _cleanup_(portable_plan_done) PortablePlan stuck = {};
 
         if (!job_id_is_valid(w->request->ends_job) || !host_plan_find(w->request->ends_job, &stuck))
                 return 0;
+
+        e->handed_over = is_handover(&stuck, e, last);
 
         FOREACH_ITEM (from, &stuck.plan, hosts) {
                 const char *address = pool_text(&e->pool, from->address);
@@ -376,26 +391,6 @@ static int take_ended_job(const Work *w, HistoryEntry *e) {
                 host->missed = e->number;
         }
         return 0;
-}
-
-static bool plan_has_member_of(const PortablePlan *plan, const HistoryEntry *e) {
-        FOREACH_ITEM (host, &plan->plan, hosts)
-                if (host->address && entry_has_member(e, host->address))
-                        return true;
-        return false;
-}
-
-/* Returns whether the members of `last` are all gone, but were adding those of `e`. That happens when a rescue or
- * restore on a new node ends its stuck addition. Without the mark, `e` would look like a copy's. */
-static bool is_handover(const Work *w, const HistoryEntry *e, const HistoryEntry *last) {
-        _cleanup_(portable_plan_done) PortablePlan stuck = {};
-
-        if (entries_share_member(e, last))
-                return false;
-
-        if (!job_id_is_valid(w->request->ends_job) || !host_plan_find(w->request->ends_job, &stuck))
-                return false;
-        return plan_has_member_of(&stuck, last) && plan_has_member_of(&stuck, e);
 }
 
 /* With them a host that returns late can make its clients trust the members. */
@@ -461,9 +456,7 @@ static int complete_entry(Work *w, const Copies *copies, bool removed, HistoryEn
                 return r;
 
         if (!e->back) {
-                e->handed_over = is_handover(w, e, &copies->next.last);
-
-                r = take_ended_job(w, e);
+                r = take_ended_job(w, &copies->next.last, e);
                 if (r < 0)
                         return r;
 
