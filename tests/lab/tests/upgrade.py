@@ -93,7 +93,8 @@ class UpgradeCase(LabCase):
     def assert_nothing_left(self):
         """1.1.0 has units that wait for a later call, until their own timeout."""
         units = ["systemctl", "list-units", "--no-legend", "dhetcd-survey-*", "dhetcd-host-*"]
-        self.wait("the idle units of 1.1.0 end", lambda: not any(self.lab.all(lambda host: host.exec(units).stdout)))
+        if self.release == "1.1.0":
+            self.wait("the idle units end", lambda: not any(self.lab.all(lambda host: host.exec(units).stdout)))
         super().assert_nothing_left()
 
     def stuck_after_promotion(self, number):
