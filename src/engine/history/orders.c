@@ -123,6 +123,10 @@ static bool is_stranger(const Peer *p, const EntryHost *self) {
                 return true;
         if (!peer_has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p, self))
                 return false;
+
+        /* Releases before 1.3.0 tell no IDs, and the configuration of an abandoned side may name only that side. */
+        if (self->abandoned && !p->status.heeds_verdicts)
+                return false;
         return !is_configured_with_giver(p, self);
 }
 
