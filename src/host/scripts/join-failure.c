@@ -25,6 +25,10 @@ static char *complaint_of(const char *line) {
                                              "panic: ", "Failed at step", "killed by the OOM killer" };
         _cleanup_json_ json_t *message = logged_string(line, "\"msg\":"), *error = logged_string(line, "\"error\":");
 
+        /* An etcd that exits closes its connections. Those errors would displace the cause. */
+        if (strstr(line, "use of closed network connection"))
+                return NULL;
+
         if (json_is_string(message) && json_is_string(error) && !strstr(line, "\"level\":\"info\""))
                 return format("%s: %s", json_string_value(message), json_string_value(error));
 
