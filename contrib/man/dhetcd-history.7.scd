@@ -85,8 +85,8 @@ merged. An unreachable side stops when it returns and the other side has a quoru
 even its own *abandon*, the split is reported again.
 
 A rescue without a backup keeps the cluster ID. Old members that reach the rescued member therefore learn from etcd that they were removed,
-and exit with their data in place. If you keep their side, *abandon* starts them again. To continue with them while the rescued member is off,
-first run *dhetcd remove* for it on their side.
+and exit with their data in place. If you keep their side, *abandon* starts them again. If none of them serves then, it restarts those
+that hang. To continue with them while the rescued member is off, first run *dhetcd remove* for it on their side.
 
 A restore or rescue by hand gives no order, nor does one whose entry was lost. The doctor on an old member still finds both sides, by cluster
 IDs and member lists, and *abandon* works.

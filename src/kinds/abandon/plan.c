@@ -374,6 +374,7 @@ typedef struct Start {
         const Work *work;
         const char *coordinator;
         const Peer *peer;
+        bool hangs; /* its unit is active, but its etcd does not serve */
         int result;
         char *why;
 } Start;
@@ -389,7 +390,7 @@ static int start_if_exited(const Start *s, char **reterr) {
                 return r;
 
         if (!streq(facts.lock.job, w->job) &&
-            (streq(facts.unit.active_state, "active") || !streq(facts.unit.unit_file_state, "enabled") ||
+            ((streq(facts.unit.active_state, "active") && !s->hangs) || !streq(facts.unit.unit_file_state, "enabled") ||
              !streq(facts.data_directory.state, "in-use")))
                 return 0;
 
@@ -402,7 +403,7 @@ static int start_if_exited(const Start *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        started = host_unit_verb(host, w->job, w->step->name, "start", CALL_TIMEOUT, reterr);
+        started = host_unit_verb(host, w->job, w->step->name, s->hangs ? "restart" : "start", CALL_TIMEOUT, reterr);
         r = host_unlock(host, w->job, "succeeded", CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
@@ -415,6 +416,31 @@ static void run_start(void *item) {
 
         free(TAKE_PTR(s->why));
         s->result = start_if_exited(s, &s->why);
+}
+
+/* etcd can hang while it exits, and still name a leader. Only a request that needs the quorum shows that. */
+static bool fails_to_serve(Exchange *x, const Peer *p) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        _cleanup_free_ char *url = peer_client_url(p);
+        int r;
+
+        if (!url || !exchange_open_etcd(x))
+                return false;
+
+        r = etcd_member_list(x->work->etcd, url, /* linearizable= */ true, LIVENESS_TIMEOUT, &members, NULL);
+        return r == -ETIMEDOUT || r == -EHOSTDOWN;
+}
+
+/* Marks the members that were passed over for a restart, unless any of them may be serving clients. */
+static void mark_hanging(Exchange *x, Start *starts, size_t n) {
+        bool all_fail = true;
+
+        for (Start *s = starts; s < starts + n && all_fail; s++)
+                all_fail = s->result < 0 || fails_to_serve(x, s->peer);
+        x->work->etcd = etcd_client_free(x->work->etcd); /* an idle connection would delay a stop of etcd */
+
+        for (Start *s = starts; s < starts + n; s++)
+                s->hangs = all_fail && s->result >= 0;
 }
 
 /* A rescue without a backup keeps etcd's cluster ID. Old members that reach the rescued one are told that they were
@@ -434,8 +460,10 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         /* A member that was still exiting has been passed over, and the others have waited for it in vain. */
         for (Start *s = starts; s < starts + n; s++)
                 failed += s->result < 0;
-        if (failed > 0 && failed < n)
+        if (failed > 0 && failed < n) {
+                mark_hanging(x, starts, n);
                 run_in_parallel(run_start, starts, n, sizeof(Start));
+        }
 
         for (Start *s = starts; s < starts + n; s++) {
                 if (s->result < 0)

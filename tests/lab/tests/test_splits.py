@@ -40,6 +40,13 @@ class Splits(SequenceCase):
         self.wait_retired("dh1")
         self.assertEqual(self.get("dh1"), "in use")
 
+    def test_a_hanging_member_of_the_side_that_stays_is_restarted(self):
+        self.split()
+        self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
+        self.lab.exec("dh3", ["systemctl", "kill", "--signal=STOP", "dh-etcd"])
+        self.assertNotIn("does not serve", self.said("abandon", "--yes", address(1), host="dh2"))
+        self.assertEqual(self.get("dh3"), "precious")
+
     def test_no_job_spans_both_sides(self):
         self.split()
         self.lab.exec("dh2", ["sh", "-c", "chown root /var/lib/etcd/dh/*/member/snap/db"])
