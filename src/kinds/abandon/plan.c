@@ -374,12 +374,13 @@ typedef struct Start {
         const Work *work;
         const char *coordinator;
         const Peer *peer;
+        bool down;  /* its host has said that its unit is not active, and no start has succeeded since */
         bool hangs; /* its unit is active, but its etcd does not serve */
         int result;
         char *why;
 } Start;
 
-static int start_if_exited(const Start *s, char **reterr) {
+static int start_if_exited(Start *s, char **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         HostClient *host = s->peer->client;
         const Work *w = s->work;
@@ -389,8 +390,9 @@ static int start_if_exited(const Start *s, char **reterr) {
         if (r < 0)
                 return r;
 
+        s->down = !streq(facts.unit.active_state, "active");
         if (!streq(facts.lock.job, w->job) &&
-            ((streq(facts.unit.active_state, "active") && !s->hangs) || !streq(facts.unit.unit_file_state, "enabled") ||
+            ((!s->down && !s->hangs) || !streq(facts.unit.unit_file_state, "enabled") ||
              !streq(facts.data_directory.state, "in-use")))
                 return 0;
 
@@ -404,6 +406,9 @@ static int start_if_exited(const Start *s, char **reterr) {
                 return r;
 
         started = host_unit_verb(host, w->job, w->step->name, s->hangs ? "restart" : "start", CALL_TIMEOUT, reterr);
+        if (started >= 0)
+                s->down = false;
+
         r = host_unlock(host, w->job, "succeeded", CALL_TIMEOUT, reterr);
         if (r < 0)
                 return r;
@@ -427,16 +432,28 @@ static bool fails_to_serve(Exchange *x, const Peer *p) {
         if (!url || !exchange_open_etcd(x))
                 return false;
 
-        r = etcd_member_list(x->work->etcd, url, /* linearizable= */ true, LIVENESS_TIMEOUT, &members, NULL);
+        r = etcd_member_list(x->work->etcd, url, /* linearizable= */ true, ETCD_TIMEOUT, &members, NULL);
         return r == -ETIMEDOUT || r == -EHOSTDOWN;
 }
 
-/* Marks the members that were passed over for a restart, unless any of them may be serving clients. */
-static void mark_hanging(Exchange *x, Start *starts, size_t n) {
-        bool all_fail = true;
+/* A member whose host does not answer may be running. */
+static bool may_have_quorum(const HistoryEntry *side, const Start *starts, size_t n) {
+        size_t members = 0, down = 0;
+
+        FOREACH_ITEM (host, side, hosts)
+                members += host->member;
+        for (const Start *s = starts; s < starts + n; s++)
+                down += s->down;
+        return members - down > members / 2;
+}
+
+/* Marks the members that were passed over for a restart, unless any of them may be serving clients. Two signs must
+ * agree: a firewall can cause a timeout, and the history lacks the changes of membership that were made by hand. */
+static void mark_hanging(Exchange *x, const HistoryEntry *side, Start *starts, size_t n) {
+        bool all_fail = !may_have_quorum(side, starts, n);
 
         for (Start *s = starts; s < starts + n && all_fail; s++)
-                all_fail = s->result < 0 || fails_to_serve(x, s->peer);
+                all_fail = s->down || fails_to_serve(x, s->peer);
         x->work->etcd = etcd_client_free(x->work->etcd); /* an idle connection would delay a stop of etcd */
 
         for (Start *s = starts; s < starts + n; s++)
@@ -446,14 +463,15 @@ static void mark_hanging(Exchange *x, Start *starts, size_t n) {
 /* A rescue without a backup keeps etcd's cluster ID. Old members that reach the rescued one are told that they were
  * removed, and exit. They need each other to start. */
 static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
+        const HistoryEntry *side = &peer_goal(keeper)->last;
         Start starts[ELEMENTSOF(x->peers)];
         size_t n = 0, failed = 0;
 
-        if (!streq(peer_goal(keeper)->last.job, w->job)) /* this job was recovered after a later one */
+        if (!streq(side->job, w->job)) /* this job was recovered after a later one */
                 return;
 
         FOREACH_PEER (p, x)
-                if (peer_answers(p) && entry_has_member(&peer_goal(keeper)->last, p->address))
+                if (peer_answers(p) && entry_has_member(side, p->address))
                         starts[n++] = (Start){ w, x->peers->address, p };
         run_in_parallel(run_start, starts, n, sizeof(Start));
 
@@ -461,7 +479,7 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         for (Start *s = starts; s < starts + n; s++)
                 failed += s->result < 0;
         if (failed > 0 && failed < n) {
-                mark_hanging(x, starts, n);
+                mark_hanging(x, side, starts, n);
                 run_in_parallel(run_start, starts, n, sizeof(Start));
         }
 
@@ -524,8 +542,13 @@ static int stop_apply(void *world, char **reterr) {
                 const Peer *p = exchange_find(x, *address);
                 bool answers = p && p->error == 0;
 
-                if (answers && verdict_ends_order(p->verdict)) /* the host was set up again in the meantime */
+                if (answers && verdict_ends_order(p->verdict)) {
+                        work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
+                                   "%s is left as it is, because nothing shows that it still holds the abandoned "
+                                   "member. %s",
+                                   *address, advise_on(*address, "See", "dhetcd doctor"));
                         continue;
+                }
                 if (answers && p->old) {
                         if (strv_append(&by_hand, *address) < 0)
                                 return -ENOMEM;

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """No split is forgotten, and no side in use is stopped on an old decision."""
 
-from history_case import HISTORY, KEY, SequenceCase
-from support import REFUSED, STOP_DAEMON, address
+from history_case import BUILD, HISTORY, KEY, SequenceCase
+from support import REFUSED, STOP_DAEMON, At, address
 
 OLD = ("dh2", "dh3")
 MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/systemd/system"
@@ -46,6 +46,17 @@ class Splits(SequenceCase):
         self.lab.exec("dh3", ["systemctl", "kill", "--signal=STOP", "dh-etcd"])
         self.assertNotIn("does not serve", self.said("abandon", "--yes", address(1), host="dh2"))
         self.assertEqual(self.get("dh3"), "precious")
+
+    def test_a_host_that_is_installed_anew_meanwhile_is_named(self):
+        self.split()
+        anew = At(self, "abandon-decide.after-intent", lambda: self.lab.exec(
+            "dh3", ["sh", "-ec", "cd /etc/etcd/dh; cp -a latest/ c0ffee123; ln -sfn $PWD/c0ffee123 latest"]))
+        said = " ".join(self.said("abandon", "--yes", address(2)).split())
+        anew.done()
+        self.assertIn(f"{address(3)} is left as it is", said)
+        self.assertNotIn(f"{address(2)} is left as it is", said)
+        self.wait_retired("dh2")
+        self.assertEqual(self.unit("dh3"), ["active", "enabled"])
 
     def test_no_job_spans_both_sides(self):
         self.split()
@@ -99,6 +110,34 @@ class Splits(SequenceCase):
         self.do("abandon", "--yes", address(2))
         self.wait_retired(*OLD)
         self.assertEqual(self.get("dh2"), "current")
+
+
+class SplitOfFive(SequenceCase):
+    seconds = 120
+    lab_options = {"hosts": 5, "members": 5, **BUILD}
+
+    def test_members_that_serve_behind_a_firewall_are_not_restarted(self):
+        serving, old = ("dh1", "dh3", "dh4"), ("dh1", "dh2", "dh3", "dh4")
+        backup = self.do("backup", host="dh5")
+        self.off(*old)
+        self.do("restore", "--yes", "--others-are-off", backup, host="dh5")
+        self.off("dh5")
+        self.on(*old)
+        self.put("dh1", "precious")
+        self.wait("dh1 has noticed", lambda: self.state("dh1").get("served_without"))
+        self.on("dh5")
+        self.wait_split("dh5", *old)
+
+        def invocations():
+            return [self.lab.exec(host, ["systemctl", "show", "-p", "InvocationID", "dh-etcd"]).stdout
+                    for host in serving]
+
+        self.lab.exec("dh2", ["sh", "-ec", "systemctl stop dh-etcd; chown root /var/lib/etcd/dh/*/member/snap/db"])
+        before = invocations()
+        with self.firewall("dh1"), self.firewall("dh3"), self.firewall("dh4"):
+            self.assertIn("does not serve", " ".join(self.said("abandon", "--yes", address(5)).split()))
+        self.assertEqual(invocations(), before)
+        self.assertEqual(self.get("dh3"), "precious")
 
 
 class RestoreWithoutEntry(SequenceCase):
