@@ -49,7 +49,7 @@ class Splits(SequenceCase):
 
     def test_a_host_that_is_installed_anew_meanwhile_is_named(self):
         self.split()
-        anew = At(self, "abandon-decide.after-intent", lambda: self.lab.exec(
+        anew = At(self, "run.abandon-decide.after-intent", lambda: self.lab.exec(
             "dh3", ["sh", "-ec", "cd /etc/etcd/dh; cp -a latest/ c0ffee123; ln -sfn $PWD/c0ffee123 latest"]))
         said = " ".join(self.said("abandon", "--yes", address(2)).split())
         anew.done()
