@@ -11,6 +11,7 @@ from test_schedule import clock
 NODE = address(2)
 TIMER = f"dhetcd-add@{NODE}.timer"
 FOLDER = f"/etc/systemd/system/{TIMER}.d"
+JOB_SECONDS = 180
 
 
 def miss_schedule(case, *arguments, host="dh1"):
@@ -22,13 +23,14 @@ def miss_schedule(case, *arguments, host="dh1"):
     case.assertEqual(done.returncode, 0, done.stderr)
     case.lab.cut_power(host)
     case.wait("the date is over", lambda: time.time() > date + 1)
-    case.lab.boot(host)
+    case.lab.boot(host, wait=False)
+    case.lab.host(host).wait_booted(JOB_SECONDS)  # systemd counts the date's job as a part of the boot
 
     def ended():
         return [j for j in map(json.loads, case.job_files(host))
                 if j["job"] not in known and j["state"] not in ("queued", "running")]
 
-    case.wait("the date's job has ended", ended, 180)
+    case.wait("the date's job has ended", ended, JOB_SECONDS)
     return ended()[0]
 
 
