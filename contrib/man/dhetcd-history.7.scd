@@ -86,7 +86,8 @@ even its own *abandon*, the split is reported again.
 
 A rescue without a backup keeps the cluster ID. Old members that reach the rescued member therefore learn from etcd that they were removed,
 and exit with their data in place. If you keep their side, *abandon* starts them again. If a start fails, and the running members are too
-few for a quorum and do not serve, it restarts those too. To continue with them while the rescued member is off, first run *dhetcd remove* for it on their side.
+few for a quorum and do not serve, it restarts those too. To continue with the old members while the rescued one is off, first run
+*dhetcd remove* for it on their side. After that, the rescued member may exit in the same way when it starts.
 
 A restore or rescue by hand gives no order, nor does one whose entry was lost. The doctor on an old member still finds both sides, by cluster
 IDs and member lists, and *abandon* works.

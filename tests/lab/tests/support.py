@@ -241,10 +241,10 @@ class LabCase(unittest.TestCase):
                 self.failpoints(suffix, host).unlink(missing_ok=True)
 
     @contextlib.contextmanager
-    def firewall(self, host):
-        """Between the clients of dh1 and the etcd of that host; its peers reach it."""
+    def firewall(self, host, port=2379):
+        """Drops what dh1 sends to one port of that host, by default etcd's client port."""
         rule = (f"table inet away {{\n chain incoming {{\n  type filter hook input priority 0\n"
-                f"  ip saddr {address(1)} tcp dport 2379 drop\n }}\n}}\n")
+                f"  ip saddr {address(1)} tcp dport {port} drop\n }}\n}}\n")
         self.lab.write(host, "/root/away.nft", rule)
         self.lab.exec(host, ["nft", "-f", "/root/away.nft"])
         try:

@@ -24,9 +24,11 @@ class Sequences(SequenceCase):
         self.on("dh2", "dh3")
         self.put("dh2", "precious")
         removal = self.do("remove", "--yes", address(1), host="dh2")
-        self.on("dh1")
-        self.wait_split("dh1", "dh2", "dh3")
-        self.put("dh1", "other")
+        # While etcd replays its log at a start, it dials its former peers. If they answer that it was removed, it exits.
+        with self.firewall("dh2", port=2380), self.firewall("dh3", port=2380):
+            self.on("dh1")
+            self.wait_split("dh1", "dh2", "dh3")
+            self.put("dh1", "other")
         self.assertEqual(self.get("dh3"), "precious")
 
         for host in ("dh1", "dh2"):
