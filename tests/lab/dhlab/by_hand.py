@@ -34,6 +34,8 @@ MAILBOX = "/var/mail/admin"
 VENDOR_FILES = "etc/etcd etc/sysconfig/deephaven"
 # An ordinary stop is canceled by a call that arrives meanwhile.
 STOP_DHETCD = "systemctl stop --job-mode=replace-irreversibly dhetcd-history dhetcdd || true"
+# If a stop cancels the start that a call has caused, dbus-daemon fails all calls for 25 s. So that start ends first.
+STOP_DHETCD_FOR_NOW = f"systemctl start dhetcdd || true; {STOP_DHETCD}"
 
 
 # -- tools --------------------------------------------------------------------------------------
@@ -133,7 +135,7 @@ def wipe(lab: Lab, host: str) -> None:
     """Leaves the host as it comes from a template that has Deephaven's software."""
     sh(lab, host, f"""
         systemctl -q disable --now dh-etcd || true
-        {STOP_DHETCD}
+        {STOP_DHETCD_FOR_NOW}
         cd /
         rm -rf {VENDOR_FILES} var/lib/etcd/dh var/lib/dhetcd/* etc/systemd/system/dh-etcd.service
         systemctl daemon-reload""")
@@ -309,7 +311,7 @@ def reboot(lab: Lab, *hosts: str) -> None:
 
 # -- dhetcd itself ------------------------------------------------------------------------------
 def lose_records(lab: Lab, host: str) -> None:
-    sh(lab, host, f"{STOP_DHETCD}; rm -rf /var/lib/dhetcd/*")
+    sh(lab, host, f"{STOP_DHETCD_FOR_NOW}; rm -rf /var/lib/dhetcd/*")
 
 
 def is_installed(lab: Lab, host: str) -> bool:
