@@ -24,7 +24,7 @@ class Sequences(SequenceCase):
         self.on("dh2", "dh3")
         self.put("dh2", "precious")
         removal = self.do("remove", "--yes", address(1), host="dh2")
-        # While etcd replays its log at a start, it dials its former peers. If they answer that it was removed, it exits.
+        # While etcd replays its log, it dials its former peers. It exits if they answer that it was removed.
         with self.firewall("dh2", port=2380), self.firewall("dh3", port=2380):
             self.on("dh1")
             self.wait_split("dh1", "dh2", "dh3")
