@@ -81,8 +81,8 @@ each side's members, revision, keys and last entry. On either side, give one sid
 	dhetcd abandon ADDRESS
 
 That side's members are stopped and disabled, their data is moved aside, and their clients get the other side's endpoints. Writes are not
-merged. A host that may hold another member by now is left as it is, with a warning. An unreachable side stops when it returns and the other side has a quorum. But if a job has changed the abandoned side meanwhile,
-even its own *abandon*, the split is reported again.
+merged. A host that may hold another member by now is left as it is, with a warning. An unreachable side stops when it returns and the other
+side has a quorum. But if a job has changed the abandoned side meanwhile, even its own *abandon*, the split is reported again.
 
 A rescue without a backup keeps the cluster ID. Old members that reach the rescued member therefore learn from etcd that they were removed,
 and exit with their data in place. If you keep their side, *abandon* starts them again. If a start fails, and the running members are too
