@@ -94,7 +94,17 @@ class SequenceCase(HistoryCase):
         for host in self.lab.hosts:
             self.lab.write(host.name, CONF, QUICK)
 
-    def restore_alone(self):
-        backup = self.do("backup")
-        self.off("dh2", "dh3")
-        return self.do("restore", "--yes", "--others-are-off", backup)
+    def restore_alone(self, host="dh1", others=("dh2", "dh3")):
+        backup = self.do("backup", host=host)
+        self.off(*others)
+        return self.do("restore", "--yes", "--others-are-off", backup, host=host)
+
+    def split(self, restored="dh1", old=("dh2", "dh3")):
+        """One host serves a restored cluster. The old members serve too, and have no entry of their own."""
+        self.restore_alone(restored, old)
+        self.off(restored)
+        self.on(*old)
+        self.put(old[0], "precious")
+        self.wait(f"{old[0]} has noticed", lambda: self.state(old[0]).get("served_without"))
+        self.on(restored)
+        self.wait_split(restored, *old)

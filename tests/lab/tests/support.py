@@ -20,7 +20,8 @@ CONF = "/etc/dhetcd/dhetcd.conf.d/50-test.conf"
 FAILPOINTS = "/var/lib/dhetcd/failpoints"
 EVENTS = LAB.parents[1] / "src" / "basic" / "event.h"
 # An ordinary stop is canceled by a call that arrives meanwhile, as when the hosts compare their histories.
-STOP_DAEMON = "systemctl stop --job-mode=replace-irreversibly dhetcdd"
+# If a stop cancels the start that such a call has caused, dbus-daemon fails all calls for 25 s. That start ends first.
+STOP_DAEMON = "systemctl start dhetcdd || true; systemctl stop --job-mode=replace-irreversibly dhetcdd"
 BOOT_UNITS = ("dhetcd-recover.service", "dhetcd-recover.timer")
 ERROR, WARNING, NOTICE, INFO, DEBUG = 3, 4, 5, 6, 7
 LEVELS = {

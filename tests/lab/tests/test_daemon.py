@@ -17,7 +17,7 @@ class Daemon(LabCase):
         done = self.dhetcd("backup")
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         backup, jobs = self.newest_job(), self.lab.host("dh1").path("/var/lib/dhetcd/jobs")
-        self.lab.exec("dh1", STOP_DAEMON.split())
+        self.lab.exec("dh1", ["sh", "-c", STOP_DAEMON])
         for number in range(1, 4001):
             old = {**backup, "job": f"{number:08x}", "queued_usec": backup["queued_usec"] - number}
             (jobs / old["job"]).mkdir()

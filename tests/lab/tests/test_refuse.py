@@ -137,7 +137,7 @@ class Refuse(LabCase):
         files = ["/usr/share/dbus-1/system-services/org.dhetcd1.service", "/usr/lib/systemd/system/dhetcdd.service"]
         for f in files:
             self.lab.exec("dh3", ["mv", f, f + ".away"])
-        self.lab.exec("dh3", STOP_DAEMON.split(), check=False)
+        self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON], check=False)
         self.reload("dh3")
         try:
             self.refused(address(3), says=[f"{address(3)}: dhetcdd was not found; install dhetcd on that host"])
@@ -249,13 +249,13 @@ class Refuse(LabCase):
 
     def short_of_space(self, host, path, options, says):
         """A small file system of its own is there for a while."""
-        self.lab.exec(host, STOP_DAEMON.split())
+        self.lab.exec(host, ["sh", "-c", STOP_DAEMON])
         self.lab.exec(host, ["mkdir", "-p", "-m", "0700", path])
         self.lab.exec(host, ["mount", "-t", "tmpfs", "-o", f"size=32m,{options}", "tmpfs", path])
         try:
             self.refused_with(address(3), says=says)
         finally:
-            self.lab.exec(host, STOP_DAEMON.split())
+            self.lab.exec(host, ["sh", "-c", STOP_DAEMON])
             self.lab.exec(host, ["umount", "-l", path])
 
     def test_no_space_for_the_snapshot(self):

@@ -9,16 +9,6 @@ MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/syst
 
 
 class Splits(SequenceCase):
-    def split(self):
-        """dh1 serves a restored cluster. The old members serve too, and have no entry of their own."""
-        self.restore_alone()
-        self.off("dh1")
-        self.on(*OLD)
-        self.put("dh2", "precious")
-        self.wait("dh2 has noticed", lambda: self.state("dh2").get("served_without"))
-        self.on("dh1")
-        self.wait_split("dh1", *OLD)
-
     def test_each_side_abandons_the_other(self):
         self.split()
         self.off(*OLD)
@@ -118,15 +108,7 @@ class SplitOfFive(SequenceCase):
 
     def test_members_that_serve_behind_a_firewall_are_not_restarted(self):
         serving, old = ("dh1", "dh3", "dh4"), ("dh1", "dh2", "dh3", "dh4")
-        backup = self.do("backup", host="dh5")
-        self.off(*old)
-        self.do("restore", "--yes", "--others-are-off", backup, host="dh5")
-        self.off("dh5")
-        self.on(*old)
-        self.put("dh1", "precious")
-        self.wait("dh1 has noticed", lambda: self.state("dh1").get("served_without"))
-        self.on("dh5")
-        self.wait_split("dh5", *old)
+        self.split("dh5", old)
 
         def invocations():
             return [self.lab.exec(host, ["systemctl", "show", "-p", "InvocationID", "dh-etcd"]).stdout
