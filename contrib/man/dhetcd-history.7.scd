@@ -86,8 +86,11 @@ side has a quorum. But if a job has changed the abandoned side meanwhile, even i
 
 A rescue without a backup keeps the cluster ID. Old members that reach the rescued member therefore learn from etcd that they were removed,
 and exit with their data in place. If you keep their side, *abandon* starts them again. If a start fails, and the running members are too
-few for a quorum and do not serve, it restarts those too. To continue with the old members while the rescued one is off, first run
-*dhetcd remove* for it on their side. After that, the rescued member may exit in the same way when it starts.
+few for a quorum and do not serve, it restarts those too. It counts the members that the history names, and asks them from the job's host.
+So if you have changed the members by hand, and a firewall also hides their client ports from that host, it can restart members that serve.
+
+To continue with the old members while the rescued one is off, first run *dhetcd remove* for it on their side. After that, the rescued
+member may exit in the same way when it starts.
 
 A restore or rescue by hand gives no order, nor does one whose entry was lost. The doctor on an old member still finds both sides, by cluster
 IDs and member lists, and *abandon* works.
