@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""zsh-completion.py FOLDER LINE: what zsh, on a terminal of its own, offers behind LINE with the functions of FOLDER."""
+"""zsh-completion.py FOLDER LINE: what zsh, on a terminal of its own, offers behind LINE with the functions of FOLDER.
+
+zsh keeps its index of completions in $ZDOTDIR, which shortens the next call.
+"""
 
 import os
 import pty
@@ -10,7 +13,7 @@ import time
 SECONDS_MAX = 60
 
 SETUP = """
-fpath=(%s $fpath); autoload -Uz compinit; compinit -u -D
+fpath=(%s $fpath); autoload -Uz compinit; compinit -u
 compadd() {
     [[ -n ${@[(r)-[OAD]]} || ${@[(I)-[OAD]*]} -gt 0 ]] && { builtin compadd "$@"; return }
     local -a __hits; builtin compadd -A __hits "$@"
