@@ -36,7 +36,7 @@ class HostCase(RealHostCase):
     def set_proxy(self, *variables, path="/etc/systemd/system.conf.d/proxy.conf", text="[Manager]\nDefaultEnvironment={}\n"):
         self.lab.write("dh2", path, text.format(" ".join(variables)))
         self.lab.exec("dh2", ["systemctl", "daemon-reexec"])
-        self.lab.exec("dh2", STOP_DAEMON.split())  # it would go by itself after a while
+        self.lab.exec("dh2", ["sh", "-c", STOP_DAEMON])  # it would go by itself after a while
 
     def add_and_check(self):
         self.add(address(2))

@@ -61,10 +61,10 @@ class Faults:
         def fill():
             self.lab.exec("dh1", ["mkdir", "-p", jobs])
             self.lab.exec("dh1", ["mount", "-t", "tmpfs", "-o", "size=640k", "tmpfs", jobs])
-            self.lab.exec("dh1", STOP_DAEMON.split())
+            self.lab.exec("dh1", ["sh", "-c", STOP_DAEMON])
 
         def empty():
-            self.lab.exec("dh1", STOP_DAEMON.split())
+            self.lab.exec("dh1", ["sh", "-c", STOP_DAEMON])
             self.lab.exec("dh1", ["umount", "-l", jobs])
         before, list_before = states(self.lab), members(self.lab)
         fill()
@@ -144,7 +144,7 @@ class Faults:
             self.lab.exec("dh3", ["dd", "if=/dev/zero", f"of={state}/filler", "bs=1k"], check=False)
 
         def inject():
-            self.lab.exec("dh3", STOP_DAEMON.split())
+            self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON])
             self.lab.exec("dh3", ["mkdir", "-p", state])
             self.lab.exec("dh3", ["mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", state])
             events.append(At(self, "run.unpack.before-intent", fill))
@@ -153,7 +153,7 @@ class Faults:
         def fix():
             for e in events:
                 e.done()
-            self.lab.exec("dh3", STOP_DAEMON.split())
+            self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON])
             self.lab.exec("dh3", ["umount", "-l", state])
         self.check_undone("unpack", inject, fix, says=["No space left"])
 
@@ -256,7 +256,7 @@ class Faults:
         def fix():
             filled[0].done()
             self.lab.fix(NEW, "enable_dh_etcd_systemd")
-            self.lab.exec("dh3", STOP_DAEMON.split())
+            self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON])
             for path in etc:  # what is there now is what is looked at
                 self.lab.exec("dh3", ["sh", "-ec", f"umount -l {path}; rm -r {path}; cp -a {small}{path} {path}"])
             self.lab.exec("dh3", ["umount", "-l", small])
