@@ -151,6 +151,16 @@ static void test_steps_of_1_2_0(void **state) {
                 assert_order_is_kept(released + i);
 }
 
+/* The other plans of 1.3.0 are those of 1.2.0. */
+static void test_steps_of_1_3_0(void **state) {
+        static const Released repair = {
+                &kind_repair,
+                "repair-probe repair-lock repair-config repair-owner repair-try repair-verify !repair-learner unlock",
+        };
+
+        assert_order_is_kept(&repair);
+}
+
 /* A step that is taken for another one would report that one's progress. */
 static void test_steps_are_told_apart(void **state) {
         FOREACH_JOB_KIND (kind) {
@@ -167,9 +177,8 @@ static void test_steps_are_told_apart(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_steps_of_1_0_0),
-                cmocka_unit_test(test_steps_of_1_1_0),
-                cmocka_unit_test(test_steps_of_1_2_0),
+                cmocka_unit_test(test_steps_of_1_0_0),       cmocka_unit_test(test_steps_of_1_1_0),
+                cmocka_unit_test(test_steps_of_1_2_0),       cmocka_unit_test(test_steps_of_1_3_0),
                 cmocka_unit_test(test_steps_are_told_apart),
         };
 
