@@ -20,6 +20,7 @@ switches of `up --switch NAME=VALUE` (the default is the first):
 
 scripts for `break`: {', '.join(sw.SCRIPTS)}
 modes for `break`:   {', '.join(sw.MODES)}
+processes for `break` (fail, slow): {', '.join(sw.PROCESSES)}
 
 files: $DHETCD_LAB_CACHE (/var/cache/dhetcd-lab) root file systems and builds
        $DHETCD_LAB_DIR   (/var/lib/dhetcd-lab)   one directory for each lab that is up

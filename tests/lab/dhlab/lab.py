@@ -8,8 +8,8 @@ import shutil
 import sys
 import time
 
-from . import cgroup, clients, cluster, compile as compiler, etcd, fingerprint, paths, preconditions, provision, \
-    rootfs, switches as sw, vm_disk
+from . import cgroup, clients, cluster, compile as compiler, deephaven, etcd, fingerprint, paths, preconditions, \
+    provision, rootfs, switches as sw, vm_disk
 from .errors import LabError
 from .host import Host
 from .net import Network, address
@@ -110,6 +110,10 @@ class Lab:
         if self.dhetcd:
             self.all(lambda h: h.skip_exchange())
         self.mark("cluster")
+        if self.switches["monit"] == "unit":
+            self.all(lambda h: deephaven.start(self, h))
+            self.wait_processes()
+            self.mark("processes")
         if self.vm:
             self.move_to_machines()
         facts = {"hosts": self.count, "members": self.members_at_start, "keys": self.keys,
@@ -266,6 +270,8 @@ class Lab:
     # -- vendor stand-ins -------------------------------------------------------------------
     def set_switch(self, host, **changes):
         """Changes switches of one host, or of all with host=None; None takes one out."""
+        if "monit" in changes:
+            raise LabError("the switch monit cannot be changed in a lab that is up", hint="lab up --switch monit=unit")
         sw.checked({k: v for k, v in changes.items() if v is not None})
         self.edit_conf(host, changes)
 
@@ -276,7 +282,7 @@ class Lab:
     def fix(self, host, script=None):
         if script:
             sw.check_break(script, "fail")
-        self.edit_conf(host, {f"break_{s}": None for s in ([script] if script else sw.SCRIPTS)})
+        self.edit_conf(host, {f"break_{s}": None for s in ([script] if script else sw.SCRIPTS + sw.PROCESSES)})
 
     def edit_conf(self, host, changes):
         for at in self.hosts if host is None else [self.host(host)]:
@@ -286,6 +292,37 @@ class Lab:
             except FileNotFoundError:  # off, and never changed: the file is the shared layer's
                 text = (self.dir / "common/etc/dh-standin.conf").read_text()
             at.write(path, sw.edit(text, changes))
+
+    # -- Deephaven's processes and the installer ----------------------------------------------
+    def processes(self) -> dict[str, dict[str, int]]:
+        """{host: {name: pid}} of the processes that really run. Every host is a key."""
+        return {h.name: deephaven.running(h) for h in self.hosts}
+
+    def missing_processes(self) -> list[tuple[str, str]]:
+        """(host, name) of each process that ran when the lab came up and does not run now."""
+        now = self.processes()
+        return [(h.name, name) for h in self.hosts for name in deephaven.configured(self, h) if name not in now[h.name]]
+
+    def wait_processes(self, timeout: float = 90) -> dict[str, dict[str, int]]:
+        """Waits until no process is missing and monit calls each one OK. Returns processes()."""
+        def ready() -> bool:
+            if missing := self.missing_processes():
+                raise LabError("not running: " + ", ".join(f"{name} on {host}" for host, name in missing))
+            return all(deephaven.all_ok(self, h) for h in self.hosts)
+        wait_until("Deephaven's processes run", ready, timeout, every=0.2,
+                   hint=f"lab exec --name {self.name} dh1 -- {deephaven.DH_MONIT} summary")
+        return self.processes()
+
+    def dh_monit(self, host, *args: str, check: bool = True):
+        return self.exec(host, [deephaven.DH_MONIT, *args], check=check, timeout=90)
+
+    def calls(self) -> list[deephaven.Call]:
+        """Each run of master_install.sh, and each start or stop by dh_monit, on all hosts, the oldest first."""
+        return sorted((call for h in self.hosts for call in deephaven.calls(h)), key=lambda call: call.time)
+
+    def installer_runs(self) -> int:
+        """How often master_install.sh has begun, on all hosts together."""
+        return sum(call.program == "master_install" for call in self.calls())
 
     # -- etcd -------------------------------------------------------------------------------
     def members(self, status=True):

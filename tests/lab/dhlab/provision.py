@@ -4,16 +4,21 @@
 import hashlib
 import shutil
 
-from . import net, paths
+from . import deephaven, net, paths
 from .run import run
 
 VERSION = "1.20250101.001"
+NEXT_VERSION = "1.20250601.002"  # master_install.sh brings it with installer=upgrades
 
 
 def common(lab):
     """The layer that all hosts of a lab share: vendor tree, ssh, names."""
     top = lab.dir / "common"
-    vendor_tree(top)
+    brought = NEXT_VERSION if lab.switches["installer"] == "upgrades" else VERSION
+    vendor_tree(top, brought)
+    if lab.switches["monit"] == "unit":
+        deephaven.provision_common(lab, top)
+    paths.write(top / deephaven.RECORD.lstrip("/"), "", 0o666)
     keys = lab.dir / "keys"
     keys.mkdir(parents=True, exist_ok=True)
     keygen(keys / "id_ed25519", f"dhetcd lab {lab.name}")
@@ -22,6 +27,7 @@ def common(lab):
     paths.write(top / "etc/dhetcd/ssh/id_ed25519", private, 0o600)
     paths.write(top / "etc/dhetcd/ssh/id_ed25519.pub", public)
     (top / "etc/dhetcd/ssh").chmod(0o700)
+    paths.write(top / "etc/dh-standin.key", private, 0o600)
     paths.write(top / "root/.ssh/authorized_keys", public, 0o600)
     (top / "root").chmod(0o700)
     (top / "root/.ssh").chmod(0o700)
@@ -37,18 +43,18 @@ def common(lab):
                 f"127.0.0.1 localhost\n::1 localhost\n{net.BRIDGE_ADDRESS} lab\n{names}")
     paths.write(top / "etc/dh-standin.conf",
                 "".join(f"{k}={v}\n" for k, v in sorted(lab.switches.items())))
-    paths.write(top / "opt/deephaven/installer/cluster.cnf", cluster_cnf(lab.hosts))
+    paths.write(top / "opt/deephaven/installer/cluster.cnf", cluster_cnf(lab.hosts, version=brought))
     if lab.thrifty:
         paths.write(top / "etc/systemd/system.conf.d/10-lab.conf", "[Manager]\nDefaultEnvironment=GOMAXPROCS=1 GOGC=400\n")
 
 
-def vendor_tree(top):
+def vendor_tree(top, brought=VERSION):
     tree = top / "usr/illumon" / VERSION
-    shutil.copytree(paths.VENDOR, tree, ignore=shutil.ignore_patterns("installer"))
+    shutil.copytree(paths.VENDOR, tree, ignore=shutil.ignore_patterns("installer", "monit"))
     (top / "usr/illumon/latest").symlink_to(VERSION)
     installer = top / "opt/deephaven/installer"
     shutil.copytree(paths.VENDOR / "installer", installer, ignore=shutil.ignore_patterns("java"))
-    shutil.copy(installer / "master_install.sh", installer / f"Installer-{VERSION}.jar")
+    shutil.copy(installer / "master_install.sh", installer / f"Installer-{brought}.jar")
     (top / "usr/local/bin").mkdir(parents=True)
     shutil.copy2(paths.VENDOR / "installer/java", top / "usr/local/bin/java")
     for each in [top, *top.rglob("*")]:  # whatever the checkout's owner and umask were
@@ -77,10 +83,10 @@ def host(lab, at):
                 "LinkLocalAddressing=no\nIPv6AcceptRA=no\nLLDP=no\nEmitLLDP=no\n")
 
 
-def cluster_cnf(hosts, generated=False):
+def cluster_cnf(hosts, generated=False, version=VERSION):
     """cluster.cnf as an operator wrote it, and what the installer's jar adds to it."""
     text = ["# cluster.cnf of the lab", "DH_CLUSTER_NAME=lab", "DH_LOCAL_DIR=/opt/deephaven/installer",
-            'DH_REMOTE_DIR="/opt/deephaven/installer"', f"DH_VERSION={VERSION}"]
+            'DH_REMOTE_DIR="/opt/deephaven/installer"', f"DH_VERSION={version}"]
     for h in hosts:
         text += ["", f"#{'Infra' if h.number == 1 else f'Query{h.number - 1}'}",
                  f'DH_NODE_{h.number}_NAME="{h.name}"',

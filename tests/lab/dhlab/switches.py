@@ -27,10 +27,14 @@ SWITCHES = {
                  "what unpackage-server makes below /var/lib/etcd/dh"),
     "writes": (("own", "elsewhere"), "own", "what the scripts write to: what they are for, or "
                                             "also /var/opt/deephaven"),
+    "monit": (("none", "unit"), "none", "Debian's monit supervises stand-ins of Deephaven's processes; only with `up`"),
+    "installer": (("keeps", "stops", "upgrades"), "keeps", "master_install.sh leaves the processes alone, stops them "
+                                                           "until its successful end, or also brings another version"),
 }
 SCRIPTS = ("config_generator", "config_packager.unpackage-server",
            "config_packager.unpackage-client", "enable_dh_etcd_systemd", "etcdctl",
            "master_install", "installer_jar")
+PROCESSES = ("configuration_server", "authentication_server", "db_acl_write_server", "db_query_server")
 MODES = ("fail", "hang", "slow", "stderr", "half", "half-fail", "half-hang")
 
 
@@ -45,8 +49,10 @@ def checked(given):
 
 
 def check_break(script, mode):
-    if script not in SCRIPTS:
-        raise LabError(f"no script named '{script}': use {', '.join(SCRIPTS)}")
+    if script not in SCRIPTS + PROCESSES:
+        raise LabError(f"no script named '{script}': use {', '.join(SCRIPTS + PROCESSES)}")
+    if script in PROCESSES and not re.fullmatch(r"fail|slow(-\d+)?", mode):
+        raise LabError(f"a process has no mode named '{mode}': use fail, slow, slow-SECONDS")
     if mode not in MODES and not re.fullmatch(r"slow-\d+", mode):
         raise LabError(f"no mode named '{mode}': use {', '.join(MODES)}, slow-SECONDS")
 
