@@ -106,6 +106,13 @@ host's findings with the same ID.
 	A host's configuration package, or the installed _cluster.cnf_, does not name exactly the members. *cnf-stale* stays until the installer has
 	run with the corrected file.
 
+*installation-unfinished*
+	The vendor's installer has not run to its end: in a job, or by hand with other etcd nodes than the installed ones. See *dhetcd-install*(1).
+
+*deephaven-down*
+	monit does not report a process of Deephaven as running. It is only a note if the process was stopped, others on its host run, and the
+	installation is complete. The processes of a host without *dh_monit* are not checked.
+
 ## Clients and certificates
 
 *root-client-missing*

@@ -8,7 +8,7 @@ dhetcd-install - run the vendor's installer, and edit its cluster.cnf
 
 *dhetcd* [OPTION...] *cnf* *show*|*check*|*add*|*remove* [_HOST_...]++
 *dhetcd* [OPTION...] *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]++
-*dhetcd* [OPTION...] *grow*|*rehearse* *--installer-dir=*_DIR_ _NODE_...
+*dhetcd* [OPTION...] *grow*|*plan*|*rehearse* *--installer-dir=*_DIR_ _NODE_...
 
 # VERBS
 
@@ -39,17 +39,19 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	The job succeeds if the installer exits with 0, unless this host is a node and its installed _cluster.cnf_ still has other etcd nodes.
 	With *--expect* a failure counts as a success too, if the etcd nodes of _cluster.cnf_ differ from the members, the new nodes have Deephaven by
 	then, and the installer did not fail after an unanswered question. The installer's words are not judged. In any other case the job has failed,
-	and the installer's changes stay.
+	and the installer's changes stay. Processes that the installer has started outlive it, in a unit _deephaven-\*.scope_, unless it is canceled or
+	times out.
 
 *grow* *--installer-dir=*_DIR_ _NODE_...
-	Run *cnf add*, *install --expect*, *add* and *install* as one job. After the installer's first run, the job waits up to 60 seconds for etcd.
-	Finished parts are skipped, so after a failure the same command does the rest.
+	Make the checks below and a backup; then run *cnf add*, *install --expect*, *add* and *install*, all as one job. After the installer's first
+	run, the job waits up to 60 seconds for etcd. It adds those nodes that are not members yet, and its rollback removes only those. If all are
+	members, and the installation is complete, the installer is not run. So after a failure the same command does the rest.
 
 	If the addition is rolled back, the nodes stay in _cluster.cnf_, and keep the installer's files. If the installer fails, the job has
 	failed, and added nodes stay members. For other roles, run *cnf add --role=* first.
 
-*rehearse* *--installer-dir=*_DIR_ _NODE_...
-	Make the checks below, and rehearse the addition. If a new node has no Deephaven yet, only the cluster and the hosts are checked.
+*plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
+	Make the checks below, and show or rehearse the addition. If a new node has no Deephaven yet, the rehearsal is partial: it ends after the checks.
 
 The installer's host may be outside the cluster. Then run *cnf* and *install* there, and *add* on a member; *grow* needs both on one host.
 
@@ -60,7 +62,7 @@ unless these checks pass:
 
 The folder
 	Only its owner and root can change _cluster.cnf_, the jar, _master_install.sh_, and the folders that lead to them. Each may be a symbolic
-	link; the owner's link must lead to the owner's _cluster.cnf_. _DIR_ may be in _/tmp_.
+	link; the owner's link must lead to the owner's _cluster.cnf_. _DIR_ may be in _/tmp_. The owner can read them; root need not, as on NFS.
 
 cluster.cnf
 	It has no errors, and *cnf add* accepts the new nodes. If its generated part is for other nodes, or _master_install.sh_ is missing,
@@ -73,9 +75,33 @@ ssh and sudo, except with *--no-ssh-check*
 	The owner logs in to each node as _DH_SSH_USER_, at its _INSTALLER_ROUTE_ or host name, and runs "sudo -n true". A failure is only a warning
 	if the file has no _DH_SSH_USER_, if the node is this host, or if sudo allows only some commands.
 
+The cluster and the hosts, except for *install*
+	Every check of the addition's preflight passes; only the vendor's scripts, the accounts and etcd may be missing on a new node. No other
+	job has locked a host. The etcd nodes of _cluster.cnf_ are the members and the job's nodes.
+
 If the caller owns _DIR_, the installer gets the caller's ssh agent, so that login has to last until the job ends. *sudo dhetcd* and a schedule
 have no agent. They need a key without a pass phrase, or a permanent agent whose _SSH_AUTH_SOCK_ is in *Environment=* of *dhetcd.conf*(5). That
 setting overrides the caller's agent.
+
+# DEEPHAVEN'S PROCESSES
+
+Before and after its changes, every job runs "dh_monit status" on each of its hosts, as _DH_ADMIN_USER_; a backup and a rehearsal do not.
+It waits up to 150 seconds for a process that monit is starting. A process that ran before and does not now leads the account and the mail's
+subject, with its host and its command. That changes neither the job's state nor its exit status. Without *dh_monit* the answer is "unknown".
+Nodes of _cluster.cnf_ that are not hosts of the job are named as not checked.
+
+The installer may stop Deephaven until its last run has ended. When the addition of a *grow* has been rolled back, the job starts the processes that
+ran before the installer: _configuration_server_, then _authentication_server_, then the others. It does so only if
+
+- it was neither canceled nor interrupted, nor is it rolled back by *dhetcd rollback*;
+- etcd serves, with the members from before the job; and
+- _/usr/illumon/latest_ is unchanged on each of the job's hosts that had it.
+
+Where monit itself is stopped, the job runs "dh_monit up", if all of that host's processes ran before. In every other case dhetcd starts and stops none.
+
+It never runs the installer again by itself, so the installation stays unfinished. The account and the finding *installation-unfinished* have the
+command that finishes it, and the commands that give the new nodes up. The backup from before the installer has an ID of its own, and is kept as long
+as the job.
 
 # WHAT A JOB LEAVES TO DO
 
@@ -99,7 +125,7 @@ _installer_, _clients_
 	The installer has not run with the present members; until it has, hosts outside the job have the old endpoints.
 
 _restart_
-	The clients' files have changed, and running Deephaven processes may not read them again. dhetcd does not look for such processes.
+	Names the processes that began before a client folder of their host changed. Where monit cannot tell, any process may need a restart.
 
 # CLUSTER.CNF
 

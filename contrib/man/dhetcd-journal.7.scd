@@ -243,6 +243,18 @@ The rehearsal JOB could not test something.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a61++
 The account of job JOB, directly before its end, with the last lines of a failed script. *dhetcd-add@.service* logs it too.
 
+*PROCESS_MISSING*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad0++
+A process of Deephaven does not run after job JOB.
+
+*PROCESSES_STARTED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad1++
+Job JOB starts processes of Deephaven.
+
+*INSTALLATION_UNFINISHED*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad2++
+Deephaven's installation is unfinished.
+
 *LEFT_TO_DO*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
 Job JOB leaves something for the operator to do. See *dhetcd-install*(1).

@@ -36,7 +36,7 @@ A verb that runs a job, and *watch*
 
 *schedule*
 	The result of *ListSchedules*. With _NODE_: an object with *node*, *on*, *dates_usec*, *window_usec* (0 without *--until*) and *rehearsal*
-	(the last one of these nodes, with *job*, *state* and *ended_usec*; or null). The *state* of another host's rehearsal is "unknown". If the job
+	(the last one of these nodes, with *job*, *state*, *partial* and *ended_usec*; or null). The *state* of another host's rehearsal is "unknown". If the job
 	would be refused, the result of *Plan*.
 
 *unschedule*
@@ -91,6 +91,18 @@ program should run only those that it knows.
 *remains*
 	What stays behind, as tasks with *id*, *text* and *command*. The IDs are "data" (moved aside), "file" (changed by somebody else, and not rolled
 	back) and "host" (left out).
+
+*deephaven*
+	Absent if the job has not asked monit. *state* is "as-before", "stopped" or "unknown". *running* counts the processes that run as before.
+	*missing*, *started* (by the job) and *outdated* (older than their client files) list processes, and *unchecked* lists hosts. An element has *host*,
+	and perhaps *name*, *status*, *command* and *unknown*. *not_started* says why the job has started none, and *outdated_known* whether monit could
+	tell of all processes.
+
+*unfinished_installation*
+	An object with *text* and the command *finish*; perhaps also with the command *give_up*, and with *host* if they are for another one.
+
+*partial*, *already_members*, *first_backup*
+	True for a rehearsal that has skipped steps; the nodes that the job did not have to add; the ID of the backup from before the installer.
 
 *account*
 	The lines that people read, each with *label* and *text*. A line without a label continues the one before.

@@ -150,8 +150,14 @@ The time for the data is estimated by sending from the leader's host to each new
 
 # THE INSTALLER
 
+*examine*
+	The first step of *dhetcd grow*: all checks that need no installer.
+
+*first-backup*
+	Saves etcd's data from before the installer, under an ID of its own.
+
 *install*: "java -jar ./Installer-VERSION.jar", "./master_install.sh"
-	The first step of *dhetcd grow*, and the only one of *dhetcd install*.
+	Comes next, before the steps of the addition. It is the only step of *dhetcd install*.
 
 *install-again*: "re-run the installer to complete the install"
 	The last step of *dhetcd grow*. It is skipped if the first run was complete.

@@ -45,6 +45,9 @@ network outage therefore does not roll a job back. The worker does not reconnect
 	The main process of _dhetcd-etcd-election.service_, which tells this host's etcd to start an election until the unit is stopped. The IDs are
 	hexadecimal.
 
+*folder* _DIRECTORY_ _PART_
+	Checks the installer's folder with the rights of its owner. If _PART_ is "jar", the jar has to be there too.
+
 *terminal* _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
 	Runs a program of the installer as in a login, with its output in the FIFO *$DHETCD_OUTPUT*. Unless _DEVICE_ is empty, the program gets a new
 	terminal, on which *Answer=* replies.

@@ -351,10 +351,10 @@ These options apply to *renew*.
 	With *setup*: see *dhetcd-setup*(1).
 
 *--installer-dir=*_DIR_
-	With *cnf*, *install*, *grow*, *rehearse* and *schedule*: the folder of the vendor's installer.
+	With *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*: the folder of the vendor's installer.
 
 *--no-ssh-check*
-	With *install*, *grow*, *rehearse* and *schedule*: do not try the installer's ssh and sudo beforehand.
+	With *install*, *grow*, *plan*, *rehearse* and *schedule*: do not try the installer's ssh and sudo beforehand.
 
 *--expect=*_etcd-setup-check_
 	With *install*: count the installer's expected failure as a success.

@@ -106,7 +106,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 
 *ListJobs*() → (_s_ json)
 	Returns an array of objects with *job*, *kind*, *nodes*, *state*, *queued_usec*, *ended_usec* (0 until the end), *text*, *position* in the queue
-	(or 0), and *host* (the job's host; null for this one). Another host's job is "locked" while it holds this host's lock. A job with a damaged or
+	(or 0), *host* (the job's host; null for this one), and for a rehearsal perhaps *partial*. Another host's job is "locked" while it holds this host's lock. A job with a damaged or
 	newer record is "unreadable".
 
 *GetJob*(_s_ job) → (_s_ json)
@@ -125,7 +125,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	refused: then *reason* has the cause, and nobody is notified.
 
 	A step has *step*, *state* ("running", "done", "skipped", "failed", "undoing" or "undone"), *started_usec*, *ended_usec*, *undo_usec*,
-	*undone_usec*, *why*, and *hosts*, which maps each changed host to the SHA-256 of its files before the step. The backup has *path*, *bytes*,
+	*undone_usec*, *why*, and *hosts*, which maps each changed host to the SHA-256 of its files before the step. A backup and a run of the installer
+	are never undone. The backup has *path*, *bytes*,
 	*revision* (it may contain later writes), *sha256* and *usec*. A host has *address*, *hostname*, *name* (as a member), and *before* and *after*:
 	whether it is a member. Unknown values are null.
 
@@ -154,6 +155,7 @@ object. An error may have a second string, the JSON of its _problem_; see *dhetc
 - *AdminUser*, *TryConnect*, *TryLogins*, *ScriptOutput*, *Survey* and *Settings* report the owner of the vendor's files, reachable ports and hosts, a
   script's output, the state of clients and peers, and the shared settings. With _after\_undo_, *Describe* and *Survey* see the files as a rollback would
   leave them.
+- *DescribeDeephaven* reports Deephaven's version and processes, and *StartProcesses* starts some.
 - *Deliver*, *Snapshot*, *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*,
   *Renew*, *Restore*, *TryMember*, *PruneData*, *ManageUnit* and *Undo* do the steps of the job that holds the lock. *Standby* does nothing.
 - *DeliverBackup*, *StoreCopy* and *FetchCopy* carry backups in parts of 2 MiB, as an array of bytes after the JSON. *ManageBackups* accepts a copy, or prunes.

@@ -74,6 +74,9 @@
         X(MEMBER_STOPPED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71")                                                          \
         X(CLUSTER_SPLIT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a72")                                                           \
         X(JOB_ACCOUNT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a61")                                                             \
+        X(PROCESS_MISSING, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad0")                                                         \
+        X(PROCESSES_STARTED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad1")                                                       \
+        X(INSTALLATION_UNFINISHED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad2")                                                 \
         X(LEFT_TO_DO, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60")                                                              \
         X(INSTALLER_OUTPUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38")
 

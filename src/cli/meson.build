@@ -33,6 +33,7 @@ cli_sources = files(
   'verbs/backup-export.c',
   'verbs/backup-list.c',
   'verbs/backup-request.c',
+  'verbs/request-paths.c',
   'verbs/verb-backup.c',
   'verbs/verb-cancel.c',
   'verbs/verb-cluster.c',

@@ -87,6 +87,10 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
         else if (is_of_other_host(rehearsal))
                 fprintf(stderr, "Last rehearsed: %s, by %s, which has the result; %s\n", when ?: "?",
                         SHORT(rehearsal->host), advise_on(rehearsal->host, "see", "dhetcd show %s", job));
+        else if (streq(rehearsal->state, "succeeded") && rehearsal->partial)
+                fprintf(stderr,
+                        "Last rehearsed: %s, a partial rehearsal that has not tried the vendor's scripts (job %s).\n",
+                        when ?: "?", job);
         else if (streq(rehearsal->state, "succeeded"))
                 fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
         else
@@ -97,7 +101,7 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
 json_t *rehearsal_to_json(const JobEntry *rehearsal) {
         if (!rehearsal)
                 return json_null();
-        return json_pack("{ss ss ss* sI}", "job", rehearsal->job, "state",
+        return json_pack("{ss ss ss* sI sb}", "job", rehearsal->job, "state",
                          is_of_other_host(rehearsal) ? "unknown" : rehearsal->state, "host", rehearsal->host,
-                         "ended_usec", (json_int_t) rehearsal->ended_usec);
+                         "ended_usec", (json_int_t) rehearsal->ended_usec, "partial", (int) rehearsal->partial);
 }

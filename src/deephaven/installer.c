@@ -38,14 +38,29 @@ const char *installer_setting(const Installer *i, const char *key) {
 
 /* ---- who can change it ---- */
 
-typedef struct Walk {
-        const char *path; /* as the caller gave it */
+typedef enum Fault { FAULT_OWNER, FAULT_ACL, FAULT_MODE, _FAULT_MAX } Fault;
+
+/* What is wrong with the paths that were walked. One command mends it all. */
+typedef struct Faults {
         uid_t uid;
         gid_t gid;
-        int result;         /* the error of the faults so far, which *reterr lists */
+        char **paths[_FAULT_MAX];
+        uid_t stranger; /* the owner of the first of paths[FAULT_OWNER] */
+        char *of_links; /* sentences on what was reached through a link */
+} Faults;
+
+typedef struct Walk {
+        const char *path; /* as the caller gave it */
+        Faults *faults;
         unsigned links;     /* how many links were followed */
         bool in_sticky_dir; /* others can create entries beside the present one */
 } Walk;
+
+static void faults_done(Faults *f) {
+        for (Fault fault = 0; fault < _FAULT_MAX; fault++)
+                strv_free(f->paths[fault]);
+        free(f->of_links);
+}
 
 static const char *advise_copy(const char *path, uid_t uid) {
         const char *word = SHELL_QUOTED(path);
@@ -55,41 +70,108 @@ static const char *advise_copy(const char *path, uid_t uid) {
                       (unsigned) uid, word, word);
 }
 
-/* The owner chooses where a link leads. So root is never advised to change a file that was reached through one. */
-static void add_fault(Walk *w, const char *entry, const char *fault, const char *command, char **reterr) {
-        _cleanup_free_ char *why = NULL;
-
-        if (w->links > 0)
-                why = format("%s is a link, and %s on its way %s; %s", w->path, SHORT(entry), fault,
-                             advise_copy(w->path, w->uid));
-        else
-                why = format("%s %s; %s", entry, fault, advise("run", "%s %s", command, SHELL_QUOTED(entry)));
-        w->result = fail_also(reterr, w->result, -EPERM, why);
+/* Returns what follows the subject of a sentence on so many paths. */
+static char *describe_fault(Fault fault, size_t n, uid_t stranger, uid_t uid) {
+        if (fault == FAULT_ACL)
+                return format("%s an ACL that lets other users write", n > 1 ? "have" : "has");
+        if (fault == FAULT_MODE)
+                return format("%s writable by users other than user %u", n > 1 ? "are" : "is", (unsigned) uid);
+        if (n > 1)
+                return format("belong to other users, who could change what is run as user %u", (unsigned) uid);
+        return format("belongs to user %u, who could change what is run as user %u", (unsigned) stranger,
+                      (unsigned) uid);
 }
 
-static void check_entry(Walk *w, const char *entry, const struct stat *st, char **reterr) {
+/* The owner chooses where a link leads. So root is never advised to change a file that was reached through one. */
+static int add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
+        _cleanup_free_ char *what = NULL, *why = NULL;
+        Faults *f = w->faults;
+
+        if (w->links == 0) {
+                if (fault == FAULT_OWNER && !f->paths[fault])
+                        f->stranger = owner;
+                return strv_contains(f->paths[fault], entry) ? 0 : strv_append(f->paths + fault, entry);
+        }
+
+        what = describe_fault(fault, 1, owner, f->uid);
+        why = format("%s is a link, and %s on its way %s; %s", w->path, SHORT(entry), what ?: "?",
+                     advise_copy(w->path, f->uid));
+        (void) fail_also(&f->of_links, f->of_links ? -EPERM : 0, -EPERM, why);
+        return f->of_links ? 0 : -ENOMEM;
+}
+
+static int check_entry(Walk *w, const char *entry, const struct stat *st) {
+        uid_t uid = w->faults->uid;
+
         /* A link cannot be edited, and only in a sticky folder can its owner replace it. */
         if (S_ISLNK(st->st_mode) && !w->in_sticky_dir)
-                return;
+                return 0;
 
-        if (st->st_uid != 0 && st->st_uid != w->uid)
-                add_fault(w, entry,
-                          PURPOSE("belongs to user %u, who could change what is run as user %u", (unsigned) st->st_uid,
-                                  (unsigned) w->uid),
-                          PURPOSE("chown -h %u", (unsigned) w->uid), reterr);
+        if (st->st_uid != 0 && st->st_uid != uid && add_fault(w, FAULT_OWNER, entry, st->st_uid) < 0)
+                return -ENOMEM;
 
         /* The mode of a link means nothing. In a sticky folder, other users can create files but cannot replace the
          * owner's. */
         if (S_ISLNK(st->st_mode) || (S_ISDIR(st->st_mode) && (st->st_mode & S_ISVTX)))
-                return;
+                return 0;
 
         /* With an ACL, the group's bits are its mask, and do not show which users may write. */
         if ((st->st_mode & S_IWGRP) && getxattr(entry, "system.posix_acl_access", NULL, 0) > 0)
-                add_fault(w, entry, "has an ACL that lets other users change it", "setfacl -b", reterr);
-        else if ((st->st_mode & S_IWOTH) ||
-                 ((st->st_mode & S_IWGRP) && st->st_gid != 0 && (w->uid == 0 || st->st_gid != w->gid)))
-                add_fault(w, entry, PURPOSE("is writable by users other than user %u", (unsigned) w->uid), "chmod go-w",
-                          reterr);
+                return add_fault(w, FAULT_ACL, entry, st->st_uid);
+        if ((st->st_mode & S_IWOTH) ||
+            ((st->st_mode & S_IWGRP) && st->st_gid != 0 && (uid == 0 || st->st_gid != w->faults->gid)))
+                return add_fault(w, FAULT_MODE, entry, st->st_uid);
+        return 0;
+}
+
+static char *mending_command(const Faults *f, Fault fault) {
+        char *command;
+
+        if (fault == FAULT_OWNER)
+                command = format("chown -h %u", (unsigned) f->uid);
+        else
+                command = strdup(fault == FAULT_ACL ? "setfacl -b" : "chmod go-w");
+
+        STRV_FOREACH (path, f->paths[fault]) {
+                _cleanup_free_ char *before = command;
+
+                if (!before)
+                        return NULL;
+                command = format("%s %s", before, SHELL_QUOTED(*path));
+        }
+        return command;
+}
+
+/* Returns -EPERM if there are any. */
+static int report_faults(const Faults *f, char **reterr) {
+        _cleanup_strv_ char **sentences = NULL, **commands = NULL;
+        _cleanup_free_ char *cause = NULL, *command = NULL;
+        int r = 0;
+
+        for (Fault fault = 0; fault < _FAULT_MAX; fault++) {
+                _cleanup_free_ char *paths = NULL, *what = NULL, *sentence = NULL, *mending = NULL;
+
+                if (!f->paths[fault])
+                        continue;
+
+                paths = strv_join(f->paths[fault], ", ");
+                what = describe_fault(fault, strv_length(f->paths[fault]), f->stranger, f->uid);
+                sentence = paths && what ? format("%s %s", paths, what) : NULL;
+                mending = mending_command(f, fault);
+                if (!sentence || !mending || strv_append(&sentences, sentence) < 0 ||
+                    strv_append(&commands, mending) < 0)
+                        return -ENOMEM;
+        }
+
+        if (sentences) {
+                cause = strv_join(sentences, "; ");
+                command = strv_join(commands, " && ");
+                if (!cause || !command)
+                        return -ENOMEM;
+
+                r = fail(reterr, -EPERM, "%s; %s", cause, advise("run", "%s", command));
+        }
+        return f->of_links ? fail_also(reterr, r, -EPERM, f->of_links) : r;
 }
 
 /* Replaces the link that ends at `end` of `path` with its target. */
@@ -114,9 +196,9 @@ static int follow_link(Walk *w, const char *link, char path[static PATH_MAX], si
         return 0;
 }
 
-/* `earlier` is the result for other paths, whose faults are kept and not repeated. */
-static int walk_path(const char *path, mode_t type, uid_t uid, gid_t gid, int earlier, char **reterr) {
-        Walk w = { .path = path, .uid = uid, .gid = gid, .result = earlier };
+/* Adds to the faults, and fails only if the path leads to no such file. */
+static int walk_path(const char *path, mode_t type, Faults *faults, char **reterr) {
+        Walk w = { .path = path, .faults = faults };
         char present[PATH_MAX], entry[PATH_MAX];
         struct stat st = { .st_mode = S_IFDIR };
         int r;
@@ -134,7 +216,10 @@ static int walk_path(const char *path, mode_t type, uid_t uid, gid_t gid, int ea
                                     advise("see", "namei -l %s", SHELL_QUOTED(path)));
                 }
 
-                check_entry(&w, entry, &st, reterr);
+                r = check_entry(&w, entry, &st);
+                if (r < 0)
+                        return r;
+
                 w.in_sticky_dir = st.st_mode & S_ISVTX;
                 if (!S_ISLNK(st.st_mode))
                         continue;
@@ -148,11 +233,18 @@ static int walk_path(const char *path, mode_t type, uid_t uid, gid_t gid, int ea
         if ((st.st_mode & S_IFMT) != type)
                 return fail(reterr, -EINVAL, "%s is not a %s; %s", path, type == S_IFDIR ? "folder" : "regular file",
                             advise("see", "namei -l %s", SHELL_QUOTED(path)));
-        return w.result;
+        return 0;
 }
 
 int installer_check_path(const char *path, mode_t type, uid_t uid, gid_t gid, char **reterr) {
-        return walk_path(path, type, uid, gid, /* earlier= */ 0, reterr);
+        _cleanup_(faults_done) Faults faults = { .uid = uid, .gid = gid };
+        int r;
+
+        r = walk_path(path, type, &faults, reterr);
+        if (r < 0)
+                return r;
+
+        return report_faults(&faults, reterr);
 }
 
 /* ---- the jar ---- */
@@ -224,7 +316,7 @@ static int check_cnf_is_owners(const Installer *i, char **reterr) {
         if (i->uid == 0 || lstat(path, &st) < 0 || S_ISLNK(st.st_mode) || st.st_uid == i->uid)
                 return 0;
 
-        return fail(reterr, -EACCES, "%s belongs to root, but has to be changed by %s, who owns the folder; %s", path,
+        return fail(reterr, -EPERM, "%s belongs to root, but has to be changed by %s, who owns the folder; %s", path,
                     i->user, advise("run", "chown -h %u %s", (unsigned) i->uid, SHELL_QUOTED(path)));
 }
 
@@ -240,6 +332,10 @@ int installer_need_jar(Installer *i, char **reterr) {
                 return r;
 
         result = installer_check_path(i->jar, S_IFREG, i->uid, i->gid, reterr);
+        if (result >= 0 && access(i->jar, R_OK) < 0)
+                result = fail(reterr, -errno, "%s cannot be read: %s; %s", i->jar, strerror(errno),
+                              advise("see", "namei -l %s", SHELL_QUOTED(i->jar)));
+
         r = check_cnf_is_owners(i, &why);
         return fail_also(reterr, result, r, why);
 }
@@ -278,6 +374,7 @@ static int read_cnf(Installer *i, const char *path, char **reterr) {
 
 /* Names all that is wrong with the folder at once. The scripts source cluster.cnf. */
 static int check_paths(Installer *i, const char *cnf, char **reterr) {
+        _cleanup_(faults_done) Faults faults = { .uid = i->uid, .gid = i->gid };
         _cleanup_free_ char *jar = NULL;
         int r;
 
@@ -287,14 +384,19 @@ static int check_paths(Installer *i, const char *cnf, char **reterr) {
                             "vendor's page says; DH_LOCAL_DIR in the installed cluster.cnf names the folder",
                             cnf);
 
-        r = installer_check_path(cnf, S_IFREG, i->uid, i->gid, reterr);
-        if (path_exists(i->script) != 0)
-                r = walk_path(i->script, S_IFREG, i->uid, i->gid, r, reterr);
+        r = walk_path(cnf, S_IFREG, &faults, reterr);
+        if (r < 0)
+                return r;
+
+        r = path_exists(i->script) != 0 ? walk_path(i->script, S_IFREG, &faults, reterr) : 0;
+        if (r < 0)
+                return r;
 
         /* The jar is checked when it is needed. Naming its faults now saves the operator another refusal. */
-        if (r == -EPERM && read_cnf(i, cnf, NULL) >= 0 && choose_jar(i, &jar, NULL) >= 0)
-                return walk_path(jar, S_IFREG, i->uid, i->gid, r, reterr);
-        return r;
+        if (report_faults(&faults, NULL) == -EPERM && read_cnf(i, cnf, NULL) >= 0 && choose_jar(i, &jar, NULL) >= 0)
+                (void) (walk_path(jar, S_IFREG, &faults, NULL) < 0);
+
+        return report_faults(&faults, reterr);
 }
 
 static int find_owner(Installer *i, char **reterr) {
@@ -302,7 +404,7 @@ static int find_owner(Installer *i, char **reterr) {
         struct stat st;
 
         if (stat(i->dir, &st) < 0)
-                return fail(reterr, -EINVAL, "%s: %s", i->dir, strerror(errno));
+                return fail(reterr, errno == EACCES ? -EACCES : -EINVAL, "%s: %s", i->dir, strerror(errno));
         if (!S_ISDIR(st.st_mode))
                 return fail(reterr, -EINVAL, "%s is not a folder", i->dir);
 
@@ -324,7 +426,7 @@ static int find_owner(Installer *i, char **reterr) {
 int installer_find(const char *dir, Installer *ret, char **reterr) {
         _cleanup_(installer_done) Installer i = { .dir = strdup(dir), .script = format("%s/" INSTALLER_SCRIPT, dir) };
         _cleanup_free_ char *cnf = format("%s/" CNF_FILE, dir);
-        bool has_script, is_current;
+        bool is_current;
         int r;
 
         if (!i.dir || !i.script || !cnf)
@@ -342,12 +444,12 @@ int installer_find(const char *dir, Installer *ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        has_script = path_exists(i.script) > 0;
-        if (has_script && access(i.script, X_OK) < 0)
+        i.has_script = path_exists(i.script) > 0;
+        if (i.has_script && access(i.script, X_OK) < 0)
                 return fail(reterr, -EINVAL, "%s is not executable; %s", i.script,
                             advise("run", "sudo -u '#%u' chmod +x %s", (unsigned) i.uid, SHELL_QUOTED(i.script)));
 
-        is_current = has_script && cluster_cnf_generated_check(i.cnf) > 0;
+        is_current = i.has_script && cluster_cnf_generated_check(i.cnf) > 0;
         i.outdated = !is_current && cluster_cnf_has_generated(i.cnf);
         if (!is_current) {
                 r = installer_need_jar(&i, reterr);

@@ -20,11 +20,13 @@ typedef struct Installer {
         bool outdated; /* the generated part of cluster.cnf is left from another run, and has to be dropped */
         char *jar;     /* absolute; NULL where the jar need not be run: cluster.cnf has what it generates */
         char *script;  /* absolute */
+        bool has_script;
 } Installer;
 
 void installer_done(Installer *i);
 
-/* Inspects the folder, an absolute path. Fails, with cause and command, if the installer cannot be run. */
+/* Inspects the folder, an absolute path. Fails, with cause and command, if the installer cannot be run; with
+ * -EACCES if the caller may not look at the folder. */
 int installer_find(const char *dir, Installer *ret, char **reterr) _must_check_;
 
 /* Finds the jar, which is needed once cluster.cnf is edited, and checks that the owner may edit that file. */

@@ -3,8 +3,8 @@
 #include "job-account.h"
 
 #include <assert.h>
-#include <stdarg.h>
 
+#include "account-deephaven.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "kinds/kinds.h"
@@ -119,19 +119,22 @@ char *job_describe_end(const char *id, JobState state) {
         return format("Job %s %s", id, states[state].verb);
 }
 
-static char *describe_request(const JobOrder *order) {
+static char *describe_request(const JobView *view) {
+        const JobOrder *order = &view->record.order;
         const JobKind *kind = job_kind_from_string(order->kind);
         size_t n = strv_length(order->nodes);
 
         if (!kind || kind->nodes_max == 0 || n == 0)
                 return strdup(order->kind ?: "?");
+        if (view->partial)
+                return strdup("partial rehearsal");
         if (n == 1)
                 return format("%s %s", kind->name, order->nodes[0]);
         return format("%s %zu nodes", kind->name, n);
 }
 
 static int add_headline(JobView *view) {
-        _cleanup_free_ char *request = describe_request(&view->record.order);
+        _cleanup_free_ char *request = describe_request(view), *missing = NULL;
         JobState state = job_state_from_string(view->record.state);
         const char *id = view->record.order.job;
 
@@ -147,32 +150,15 @@ static int add_headline(JobView *view) {
                                              view->failed_step, request);
         else
                 view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, states[state].verb, request);
+        missing = job_describe_missing(view->deephaven);
+        if (missing && view->headline)
+                view->headline = pool_format(&view->pool, "%s. %s", missing, view->headline);
+
         view->consequence = states[state].consequence;
         return view->headline ? 0 : -ENOMEM;
 }
 
 /* ---- the lines ---- */
-
-static int add_line(JobView *view, const char *label, const char *fmt, ...) _printf_(3, 4);
-
-static int add_line(JobView *view, const char *label, const char *fmt, ...) {
-        AccountLine *lines = pool_calloc(&view->pool, view->n_account + 1, sizeof(AccountLine));
-        char *text;
-        va_list ap;
-
-        va_start(ap, fmt);
-        text = pool_take(&view->pool, format_args(fmt, ap));
-        va_end(ap);
-        if (!lines || !text)
-                return -ENOMEM;
-
-        text_make_printable(text);
-        for (size_t i = 0; i < view->n_account; i++)
-                lines[i] = view->account[i];
-        lines[view->n_account++] = (AccountLine){ .label = label, .text = text };
-        view->account = lines;
-        return 0;
-}
 
 /* A stuck job that must go forward has no record of a failure: its step is still running. */
 static const JobStep *find_failed_step(const JobView *view) {
@@ -194,19 +180,19 @@ static int add_failed_step(JobView *view) {
 
         view->failed_step = step->step;
         if (host)
-                return add_line(view, "Failed step", "%s, on %s", step->step, host);
-        return add_line(view, "Failed step", "%s", step->step);
+                return job_view_add_line(view, "Failed step", "%s, on %s", step->step, host);
+        return job_view_add_line(view, "Failed step", "%s", step->step);
 }
 
 static int add_quotation(JobView *view, const Quotation *q) {
         int r;
 
-        r = add_line(view, "Output of", "%s%s%s", q->source, q->host ? " on " : "", q->host ?: "");
+        r = job_view_add_line(view, "Output of", "%s%s%s", q->source, q->host ? " on " : "", q->host ?: "");
         if (r < 0)
                 return r;
 
         STRV_FOREACH (line, q->lines) {
-                r = add_line(view, /* label= */ NULL, "| %s", *line);
+                r = job_view_add_line(view, /* label= */ NULL, "| %s", *line);
                 if (r < 0)
                         return r;
         }
@@ -218,18 +204,19 @@ static int add_pause(JobView *view, const RestartNote *restart) {
         char span[32];
 
         if (restart->until_usec < restart->from_usec)
-                return add_line(view, "Writes paused", "etcd took no writes from %s, in step %s; the end is unknown",
-                                from ?: "?", restart->step ?: "?");
+                return job_view_add_line(view, "Writes paused",
+                                         "etcd took no writes from %s, in step %s; the end is unknown", from ?: "?",
+                                         restart->step ?: "?");
 
         span_to_string(restart->until_usec - restart->from_usec, span);
-        return add_line(view, "Writes paused", "etcd took no writes for up to %s from %s, in step %s", span,
-                        from ?: "?", restart->step ?: "?");
+        return job_view_add_line(view, "Writes paused", "etcd took no writes for up to %s from %s, in step %s", span,
+                                 from ?: "?", restart->step ?: "?");
 }
 
 static int add_task(JobView *view, const char *label, const LeftTask *task) {
         if (task->command)
-                return add_line(view, label, "%s: %s", task->text ?: "?", task->command);
-        return add_line(view, label, "%s", task->text ?: "?");
+                return job_view_add_line(view, label, "%s: %s", task->text ?: "?", task->command);
+        return job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
 /* Returns how much of a command's purpose is shown behind the command. A last word that only leads to the command, as
@@ -255,8 +242,8 @@ static int add_command(JobView *view, const NextCommand *next) {
         if (!where)
                 return -ENOMEM;
         if (length > 0)
-                return add_line(view, "Next", "%s%s # %.*s", where, next->command, length, next->text);
-        return add_line(view, "Next", "%s%s", where, next->command);
+                return job_view_add_line(view, "Next", "%s%s # %.*s", where, next->command, length, next->text);
+        return job_view_add_line(view, "Next", "%s%s", where, next->command);
 }
 
 int job_view_add_account(JobView *view, bool with_restricted) {
@@ -266,11 +253,19 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         if (r < 0)
                 return r;
 
-        r = add_failed_step(view);
+        /* A job that is being rolled back has the notes of its earlier end. */
+        if (has_state(view, JOB_RUNNING)) {
+                view->deephaven = NULL;
+                view->unfinished_installation = NULL;
+        }
+
+        r = account_add_missing(view);
+        RET_GATHER(r, add_failed_step(view));
         RET_GATHER(r, add_headline(view));
         if (went_wrong(view))
                 FOREACH_ITEM (next, &view->next, items)
                         RET_GATHER(r, add_command(view, next));
+        RET_GATHER(r, account_add_deephaven(view));
         FOREACH_ITEM (q, view->record.problem, evidence)
                 RET_GATHER(r, add_quotation(view, q));
         FOREACH_ITEM (restart, view, restarts)

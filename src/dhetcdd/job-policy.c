@@ -142,8 +142,18 @@ bool job_queue_may_retry(const JobQueue *q) {
 
 /* ---- the end ---- */
 
+/* Caller frees; NULL on OOM. */
+static char *list_own_nodes(const Job *j, const JobResult *result) {
+        _cleanup_strv_ char **nodes = NULL;
+
+        STRV_FOREACH (node, j->nodes)
+                if (!strv_contains(result->already_members, *node) && strv_append(&nodes, *node) < 0)
+                        return NULL;
+        return strv_join(nodes, ", ");
+}
+
 static JobState rollback_ending(const Job *j, const JobResult *result, char **ret_text) {
-        _cleanup_free_ char *nodes = strv_join(j->nodes, ", ");
+        _cleanup_free_ char *nodes = list_own_nodes(j, result);
 
         if (result->state == TXN_FAILED && result->went_back) {
                 *ret_text =
@@ -167,10 +177,12 @@ static JobState rollback_ending(const Job *j, const JobResult *result, char **re
 }
 
 static char *success_text(const Job *j, const JobResult *result) {
-        _cleanup_free_ char *nodes = strv_join(j->nodes, ", ");
+        _cleanup_free_ char *nodes = list_own_nodes(j, result);
 
         if (result->summary)
                 return strdup(result->summary);
+        if (j->kind->rehearses && result->skipped_lock)
+                return format("a partial rehearsal: %s: %s", nodes ?: "nodes", j->kind->already);
         return format("%s: %s", nodes ?: "nodes",
                       result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
 }

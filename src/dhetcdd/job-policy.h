@@ -29,11 +29,12 @@ bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb);
 
 typedef struct JobResult {
         TxnState state;
-        const char *reason;  /* from the log, or why the unit failed; may be NULL */
-        const char *summary; /* the worker's own words for a success; may be NULL */
-        bool skipped_lock;   /* the job found nothing to do */
-        bool went_back;      /* as txn_went_back() says */
-        bool displaced;      /* a job of another host has ended it */
+        const char *reason;           /* from the log, or why the unit failed; may be NULL */
+        const char *summary;          /* the worker's own words for a success; may be NULL */
+        bool skipped_lock;            /* the job found nothing to do */
+        bool went_back;               /* as txn_went_back() says */
+        char *const *already_members; /* those of the job's nodes that it did not have to add */
+        bool displaced;               /* a job of another host has ended it */
 } JobResult;
 
 /* Returns the state in which the job ends, with its text in *ret_text: NULL if memory runs out. */

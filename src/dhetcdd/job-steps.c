@@ -43,15 +43,19 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
         return 0;
 }
 
-/* An undo covers all steps that were begun. A job that ends as refused or failed has undone nothing. */
-static void apply_to_all(JobView *view, const TxnRecord *record) {
+/* An undo covers all steps that were begun, but those whose results last. A job that ends as refused or failed
+ * has undone nothing. */
+static void apply_to_all(JobView *view, const JobKind *kind, const TxnRecord *record) {
         const char *end = streq(record->type, "end") ? record->state : NULL;
 
         FOREACH_ITEM (step, view, steps) {
                 if (streq(step->state, "skipped"))
                         continue;
 
-                if (streq(record->type, "undo")) {
+                if (job_step_lasts(kind, step->step)) {
+                        if (end && !streq(end, "stuck") && step->ended_usec == 0)
+                                step->state = "failed";
+                } else if (streq(record->type, "undo")) {
                         step->state = "undoing";
                         step->undo_usec = record->time;
                 } else if (streq(end, "rolled-back")) {
@@ -64,7 +68,7 @@ static void apply_to_all(JobView *view, const TxnRecord *record) {
         }
 }
 
-int job_view_add_steps(JobView *view, const TxnRecords *records) {
+int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) {
         JobView added = {};
         JobStep *all;
 
@@ -79,7 +83,7 @@ int job_view_add_steps(JobView *view, const TxnRecords *records) {
         added.steps = all + view->n_steps;
 
         FOREACH_ITEM (record, records, items) {
-                apply_to_all(&added, record);
+                apply_to_all(&added, kind, record);
                 for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
                         if (streq(meanings[i].type, record->type) &&
                             apply_to_step(&added, &view->pool, record, meanings[i].state) < 0)
@@ -112,4 +116,14 @@ int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
 
         record_read_members(job_notes_type(), find_note, notes, pool, ret);
         return 0;
+}
+
+bool job_is_partial(const JobKind *kind, const TxnRecords *records) {
+        if (!kind->rehearses || !records)
+                return false;
+
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, "skipped"))
+                        return true;
+        return false;
 }

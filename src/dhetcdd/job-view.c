@@ -11,13 +11,15 @@
 #include "protocol/roster.h"
 
 /* A job that adds nodes has their member IDs in its roster, too. */
-static bool was_member(const Job *j, const RosterHost *host) {
+static bool was_member(const JobView *view, const Job *j, const RosterHost *host) {
+        if (strv_contains(view->already_members, host->address))
+                return true;
         return host->member_id != 0 && !(j->kind->adds && strv_contains(j->nodes, host->address));
 }
 
-static const json_t *is_member_after(const Job *j, const RosterHost *host, char *const *members) {
+static const json_t *is_member_after(const JobView *view, const Job *j, const RosterHost *host, char *const *members) {
         if (j->kind->rehearses || j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK)
-                return json_boolean(was_member(j, host));
+                return json_boolean(was_member(view, j, host));
         if (j->state == JOB_SUCCEEDED && members)
                 return json_boolean(strv_contains(members, host->address));
         return NULL;
@@ -45,8 +47,8 @@ static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *co
                         .address = host->address,
                         .hostname = host->hostname,
                         .name = host->name,
-                        .before = was_member(j, host),
-                        .after = is_member_after(j, host, members),
+                        .before = was_member(view, j, host),
+                        .after = is_member_after(view, j, host, members),
                 };
         view->hosts = hosts;
         view->cluster_id = roster.cluster_id;
@@ -71,7 +73,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
                 ret->unreadable = pool_strdup(&ret->pool, unreadable);
 
         (void) (job_read_log(j, jobs_dir, &records, NULL) < 0); /* then there are no steps */
-        r = job_view_add_steps(ret, records);
+        r = job_view_add_steps(ret, j->kind, records);
         if (r < 0)
                 return r;
 
@@ -79,7 +81,12 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         if (r < 0)
                 return r;
 
+        ret->partial = job_is_partial(j->kind, records);
         ret->backup = notes.backup;
+        ret->first_backup = notes.first_backup;
+        ret->already_members = notes.already_members;
+        ret->deephaven = notes.deephaven;
+        ret->unfinished_installation = notes.unfinished_installation;
         ret->left = notes.left;
         ret->n_left = notes.n_left;
         ret->remains = notes.remains;

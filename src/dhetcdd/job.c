@@ -3,9 +3,7 @@
 #include "job.h"
 
 #include <fcntl.h>
-#include <systemd/sd-id128.h>
 
-#include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/failpoint.h"
 #include "basic/fs.h"
@@ -37,16 +35,6 @@ Job *job_free(Job *j) {
         free(j->without);
         free(j);
         return NULL;
-}
-
-int job_random_id(char ret[static JOB_ID_DIGITS + 1]) {
-        sd_id128_t id;
-        int r = sd_id128_randomize(&id);
-
-        if (r < 0)
-                return r;
-        hex_encode(id.bytes, JOB_ID_DIGITS / 2, ret);
-        return 0;
 }
 
 int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t uid, Job **ret) {

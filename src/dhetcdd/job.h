@@ -56,8 +56,6 @@ typedef struct Job {
         unsigned attempts; /* transient units that this daemon started for it */
 } Job;
 
-int job_random_id(char ret[static JOB_ID_DIGITS + 1]);
-
 /* A new queued job with an id of its own. `nodes` and `options` are copied (the options shallowly). */
 int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t uid, Job **ret) _must_check_;
 Job *job_free(Job *j);

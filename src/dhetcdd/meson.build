@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # Of txn, the daemon uses the snapshots and the log.
 dhetcdd_sources = files(
+  'account-deephaven.c',
   'dhetcdd.c',
   'history-import.c',
   'history-list.c',

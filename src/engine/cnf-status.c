@@ -62,7 +62,7 @@ static bool was_removed(const CnfNode *of_cnf, const void *work) {
 
 /* ---- cluster.cnf ---- */
 
-int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) {
+int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, CnfStatus *ret) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
         int r;
@@ -71,10 +71,21 @@ int cnf_status_read(const Work *w, const char *path, char *const *members, CnfSt
         if (r < 0)
                 return r;
 
-        return inspect_cnf(&hosts, path, members, was_removed, w, ret);
+        return compare_cnf(&hosts, cnf, members, was_removed, w, ret);
 }
 
-static int list_members(Work *w, EtcdMembers **ret) {
+int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        int r;
+
+        r = cluster_cnf_read(path, &cnf, NULL);
+        if (r < 0)
+                return r;
+
+        return cnf_status_of(w, cnf, members, ret);
+}
+
+int cluster_list_members(Work *w, EtcdMembers **ret) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         int r;
@@ -100,7 +111,7 @@ bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf) {
 
         if (cnf->unresolved || cnf->removed || strv_length(cnf->missing) != 1 || strv_length(cnf->others) != 1)
                 return false;
-        if (list_members(w, &members) < 0)
+        if (cluster_list_members(w, &members) < 0)
                 return false;
 
         old = etcd_members_find_address(members, cnf->missing[0]);
@@ -119,7 +130,7 @@ int member_addresses(Work *w, char ***ret) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
-        r = list_members(w, &members);
+        r = cluster_list_members(w, &members);
         if (r < 0)
                 return r;
         for (size_t i = 0; i < members->n; i++) {

@@ -8,12 +8,14 @@
 
 /* inspect_cnf() with all hosts of the roster. */
 int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
+int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, CnfStatus *ret) _must_check_;
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 
 /* Returns whether the file has one new node, and lacks one member, which does not answer. */
 bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf);
 
-/* The addresses in etcd's member list now. Connects to etcd if the job has not done so. */
+/* The member list that a quorum gives now, and its addresses. These connect to etcd if the job has not done so. */
+int cluster_list_members(Work *w, EtcdMembers **ret) _must_check_;
 int member_addresses(Work *w, char ***ret) _must_check_;
 
 /* Returns whether a job of this host has ever made that node a member, or removed it. */

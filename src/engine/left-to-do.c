@@ -159,7 +159,7 @@ static char *commands_of_request(const Work *w) {
                 return NULL;
 
         if (job_adds_members(request->kind) && !work_replaces_in_place(w))
-                add = cnf_command("add", UNKNOWN_DIR, request->nodes);
+                add = cnf_command("add", UNKNOWN_DIR, request->named);
         if (request->old && !work_replaces_in_place(w))
                 remove = cnf_command("remove", UNKNOWN_DIR, (char *const[]){ (char *) request->old, NULL });
         return format("%s%s%s%sdhetcd install --installer-dir='" UNKNOWN_DIR "'", add ?: "", add ? "; " : "",
@@ -225,6 +225,24 @@ static void leave_differences(Work *w, Site *s) {
                           NULL);
 }
 
+static void leave_restarts(const Work *w, Site *s) {
+        const DeephavenNote *note = NOTES(w, job_notes).deephaven;
+        _cleanup_free_ char *list = note ? process_notes_to_string(note->outdated, note->n_outdated) : NULL;
+        bool known = note && note->outdated_known;
+
+        if (list)
+                tasks_add(&s->left, "restart",
+                          format("These processes began before their client files changed. Restart them at your next "
+                                 "maintenance, so that they see the new list of members: %s%s",
+                                 list, known ? "" : ". Monit could not tell of all others"),
+                          NULL);
+        else if (!known)
+                tasks_add(&s->left, "restart",
+                          strdup("Deephaven processes that are running may have to be restarted to see the new list of "
+                                 "members"),
+                          NULL);
+}
+
 static void find_left(Work *w, Site *s, bool changed) {
         const CnfStatus *cnf = s->edited.nodes ? &s->edited : &s->installed;
         _cleanup_free_ char *outside = NULL;
@@ -252,10 +270,7 @@ static void find_left(Work *w, Site *s, bool changed) {
                                  "data are from before the restore"),
                           NULL);
         else if (changed)
-                tasks_add(&s->left, "restart",
-                          strdup("Deephaven processes that are running may have to be restarted to see the new list of "
-                                 "members"),
-                          NULL);
+                leave_restarts(w, s);
 }
 
 void left_to_do_report(Work *w) {

@@ -2,7 +2,6 @@
 
 #include "notes.h"
 
-#include <assert.h>
 #include <pthread.h>
 
 /* clang-format off */
@@ -20,7 +19,8 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(lost),
         FIELD(current_boot, .key = "current-boot"),
         FIELD(fencing),
-        FIELD(fenced));
+        FIELD(fenced),
+        FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"));
 /* clang-format on */
 
 struct Notes {
@@ -92,10 +92,25 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
 }
 
 int notes_share(Work *w, const RecordType *type, const void *record) {
-        assert(!w->roster.notes);
+        _cleanup_json_ json_t *notes = record_write(type, record);
 
-        w->roster.notes = record_write(type, record);
-        return w->roster.notes ? 0 : -ENOMEM;
+        if (!w->roster.notes)
+                w->roster.notes = json_object();
+        return json_object_update_missing(w->roster.notes, notes) < 0 ? -ENOMEM : 0;
+}
+
+json_t *notes_for_takeover(const Work *w) {
+        static const char *const keys[] = { "already-members", "deephaven-before" };
+        _cleanup_json_ json_t *notes = w->roster.notes ? json_deep_copy(w->roster.notes) : json_object();
+
+        /* Several threads may call this, and so share no JSON. */
+        for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
+                const json_t *value = recall(w, keys[i]);
+
+                if (value)
+                        (void) json_object_set_new(notes, keys[i], json_deep_copy(value));
+        }
+        return json_object_size(notes) > 0 ? TAKE_PTR(notes) : NULL;
 }
 
 int note_summary(Work *w, char **reterr, const char *format, ...) {

@@ -4,6 +4,7 @@
 /* The state of a job that survives a crash: notes in its log. A kind declares its notes as one record, in which each
  * member is a note. A member that was never noted is false, 0 or NULL. A probe keeps its notes in memory. */
 
+#include "protocol/deephaven-facts.h"
 #include "protocol/job-notes.h"
 #include "work.h"
 
@@ -31,8 +32,11 @@ void *notes_read(const Work *w, const RecordType *type, void *ret);
 int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
 int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
 
-/* Puts notes into the roster, with which they reach a host that takes the job over. */
+/* Puts notes into the roster, with which they reach a host that takes the job over. Those that it has already stay. */
 int notes_share(Work *w, const RecordType *type, const void *record) _must_check_;
+
+/* Returns those notes, and the engine's own that such a host needs; NULL if there are none. Caller frees. */
+json_t *notes_for_takeover(const Work *w);
 
 /* Sets the text with which the job ends if it succeeds. */
 int note_summary(Work *w, char **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
@@ -52,8 +56,10 @@ typedef struct EngineNotes {
         const json_t *relayed; /* { ADDRESS: [UNIT] }: the scripts whose output this host's journal has */
         const char *given_up;  /* what recover/way-out.h has given up, and the next command */
         bool trial_failed;
-        char *const *lost;        /* the addresses of the hosts that the job goes on without */
-        const char *current_boot; /* recover/overtaken.h */
-        bool fencing, fenced;     /* a takeover has begun to take the hosts' locks, and has all of them */
+        char *const *lost;                      /* the addresses of the hosts that the job goes on without */
+        const char *current_boot;               /* recover/overtaken.h */
+        bool fencing, fenced;                   /* a takeover has begun to take the hosts' locks, and has all of them */
+        const DeephavenFacts *deephaven_before; /* of each host; processes/ask.h */
+        size_t n_deephaven_before;
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

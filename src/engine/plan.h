@@ -9,6 +9,7 @@
 #include "basic/cleanup.h"
 #include "protocol/job-kind.h"
 #include "txn/step.h"
+#include "txn/txn-log.h"
 
 struct Aftermath;
 struct HistoryEntry;
@@ -26,8 +27,6 @@ typedef struct Plan {
         const struct Verification *verification;
         /* Returns the job whose lock this one takes over on a host. Without the function, the request names it. */
         const char *(*stale_lock)(const struct Work *w, const struct Host *h);
-        /* What a probe runs instead of the first step, for a plan whose first step changes something. */
-        int (*preview)(struct Work *w, char **reterr);
         void (*state_free)(void *state); /* frees Work.state */
 
         /* ---- recovery ---- */
@@ -51,6 +50,9 @@ typedef struct Plan {
         char *(*missing_after_takeover)(struct Work *w);
         bool (*is_refusal)(const struct Work *w);                                /* as TxnOps has it */
         void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see left-to-do.h */
+        /* Returns whether the job may start those of Deephaven's processes that it has stopped. If not, *ret_why may
+         * say why. Without the function, it starts none. */
+        bool (*may_start_processes)(struct Work *w, TxnState state, char **ret_why);
         /* Adds to the entry of a job that has gone forward. */
         int (*describe_entry)(struct Work *w, struct HistoryEntry *entry);
 } Plan;

@@ -88,7 +88,7 @@ static int answer_cluster(Work *w, json_t **ret, char **reterr) {
 
 /* Fails if the job would be refused. The status of the cluster is gathered even then. */
 static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecast, char **reterr) {
-        int r = w->plan->preview ? w->plan->preview(w, reterr) : w->steps.steps[0]->apply(w, reterr);
+        int r = w->steps.steps[0]->apply(w, reterr);
 
         if (w->plan->decides_without_etcd) /* it needs no cluster */
                 (void) (cluster_status(w, cluster, NULL) < 0);
@@ -185,7 +185,7 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
         return *ret ? 0 : -ENOMEM;
 }
 
-static int gather_logins(Work *w, View *v) {
+static int gather_logins_and_processes(Work *w, View *v) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
         int r;
@@ -194,7 +194,11 @@ static int gather_logins(Work *w, View *v) {
         if (r < 0)
                 return r;
 
-        return inspect_logins(&hosts, v);
+        r = inspect_logins(&hosts, v);
+        if (r < 0)
+                return r;
+
+        return inspect_deephaven(&hosts, v);
 }
 
 static int answer_doctor(Work *w, json_t **ret, char **reterr) {
@@ -214,7 +218,7 @@ static int answer_doctor(Work *w, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = gather_logins(w, &v);
+        r = gather_logins_and_processes(w, &v);
         if (r < 0)
                 return r;
 

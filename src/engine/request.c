@@ -7,7 +7,7 @@
 #include "basic/error.h"
 
 typedef struct EngineOptions {
-        const char *old, *job;
+        const char *old, *job, *scheduled_for, *installer_dir;
         bool wait, move_data_aside;
         int64_t wait_timeout;
         uint64_t deadline;
@@ -18,6 +18,8 @@ DECLARE_RECORD_PART(EngineOptions, engine_options);
 DEFINE_RECORD(EngineOptions, engine_options,
         FIELD(old),
         FIELD(job),
+        FIELD(scheduled_for, .key = "scheduled-for"),
+        FIELD(installer_dir, .key = "installer-dir"),
         FIELD(wait, .absent = true),
         FIELD(move_data_aside, .key = "move-data-aside"),
         FIELD(wait_timeout, .key = "wait-timeout", .absent = -1),
@@ -42,7 +44,7 @@ static int copy_order(Request *request, const JobOrder *order, const char *sourc
                         return fail(reterr, -EBADMSG, "%s: an entry of \"nodes\" is not an address", source);
 
         if (strv_length(order->nodes) > 0) {
-                request->nodes = pool_take_strv(&request->pool, strv_copy(order->nodes));
+                request->nodes = request->named = pool_take_strv(&request->pool, strv_copy(order->nodes));
                 if (!request->nodes)
                         return -ENOMEM;
         }
@@ -73,6 +75,7 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
         request_options(request, engine_options_type(), &options);
         request->ends_job = options.job;
         request->wait = options.wait;
+        request->adds_rest = kind->adds && (options.scheduled_for || options.installer_dir);
         request->move_data_aside = options.move_data_aside || config->move_data_aside;
         request->wait_timeout = options.wait_timeout >= 0 ? (uint64_t) options.wait_timeout : config->wait_timeout_usec;
         request->deadline = options.deadline;
@@ -92,6 +95,27 @@ Request *request_free(Request *request) {
                 pool_free(request->pool);
         free(request);
         return NULL;
+}
+
+int request_drop_nodes(Request *request, char *const *dropped) {
+        _cleanup_strv_ char **rest = NULL;
+        char **kept;
+
+        if (strv_length(dropped) == 0)
+                return 0;
+
+        STRV_FOREACH (node, request->nodes)
+                if (!strv_contains(dropped, *node) && strv_append(&rest, *node) < 0)
+                        return -ENOMEM;
+        if (!rest)
+                return -EINVAL;
+
+        kept = pool_take_strv(&request->pool, TAKE_PTR(rest));
+        if (!kept)
+                return -ENOMEM;
+
+        request->nodes = kept;
+        return 0;
 }
 
 unsigned request_position_of(const Request *request, const char *address) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What the operator asked for, with the defaults of the configuration applied. No step changes it. */
+/* What the operator asked for, with the defaults of the configuration applied. Only work_drop_members() changes it. */
 
 #include "basic/config.h"
 #include "protocol/job-kind.h"
@@ -11,12 +11,14 @@ typedef struct Request {
         Pool *pool;
         const JobKind *kind;
         char *const *nodes;    /* in the order in which they are added; NULL: none */
+        char *const *named;    /* the same, with those that the job has found to be members already */
         const json_t *options; /* a kind reads its own with OPTIONS() */
 
         /* The options that the engine itself acts on. */
         const char *old;      /* the address of the member that the job removes; NULL: none */
         const char *ends_job; /* the stuck job that ends with this one; NULL: none */
         bool wait, move_data_aside, force;
+        bool adds_rest;        /* some of its nodes may have become members since the job was planned */
         uint64_t wait_timeout; /* for the hosts' locks; microseconds */
         uint64_t deadline;     /* CLOCK_REALTIME: the job is rolled back unless it is decided by then; 0: none */
 } Request;
@@ -30,6 +32,9 @@ DEFINE_CLEANUP(Request *, request_free)
 /* Returns the job's options as the record `name`, which has only strings, numbers and bools. */
 #define OPTIONS(w, name) (*(const name##_struct *) request_options((w)->request, name##_type(), &(name##_struct){}))
 void *request_options(const Request *request, const RecordType *type, void *ret);
+
+/* Takes these addresses out of `nodes`. Returns -EINVAL if none would be left. */
+int request_drop_nodes(Request *request, char *const *dropped) _must_check_;
 
 /* Returns the position of an address among the nodes that the job adds, from 1; 0 if it is not one of them. */
 unsigned request_position_of(const Request *request, const char *address);

@@ -8,6 +8,7 @@
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "deephaven/authorities.h"
+#include "notes.h"
 #include "protocol/roster.h"
 #include "work.h"
 
@@ -39,7 +40,7 @@ static int make_record(const Work *w, RosterRecord *ret) {
         ret->baseline = w->roster.baseline;
         ret->decided = w->roster.decided;
         ret->entry = w->roster.entry;
-        ret->notes = w->roster.notes;
+        ret->notes = pool_take_json(&ret->pool, notes_for_takeover(w));
         ret->hosts = hosts;
         FOREACH_HOST (h, w, HOSTS_ALL)
                 hosts[ret->n_hosts++] = host_to_record(h);
@@ -136,6 +137,10 @@ int work_take_roster(Work *w, const RosterRecord *record, const char *source, ch
         w->roster.baseline = json_incref((json_t *) record->baseline);
         w->roster.notes = json_incref((json_t *) record->notes);
         w->roster.saved_election_usec = record->election_timeout_usec;
+
+        r = work_drop_members(w, reterr);
+        if (r < 0)
+                return r;
 
         for (size_t i = 0; i < record->n_hosts; i++) {
                 r = add_stored_host(w, record->hosts + i);

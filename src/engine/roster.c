@@ -116,7 +116,7 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
         };
         if (member_id != 0 && streq(address, w->request->old))
                 h->role = ROLE_LEAVING;
-        else
+        else if (member_id == 0)
                 h->joins = request_position_of(w->request, address);
         if (h->joins > 0)
                 h->role = ROLE_JOINING;

@@ -4,13 +4,15 @@
 
 #include "basic/error.h"
 #include "engine/cluster/quorum.h"
+#include "engine/processes/conclude.h"
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
 #include "engine/recover/way-out.h"
 #include "engine/steps/verify.h"
 #include "hosts.h"
+#include "installation-note.h"
 #include "left-to-do.h"
-#include "protocol/job-record.h"
+#include "notes.h"
 #include "remains.h"
 #include "systemd/host-state.h"
 #include "window.h"
@@ -95,6 +97,10 @@ static char *describe_phase(const Work *w, const TxnReport *report) {
                 return format("%s took %s", title ?: report->step->name, span);
         case TXN_PHASE_UNDO:
                 return strdup("rolling back the whole job");
+        case TXN_PHASE_UNDONE:
+                if (report->step->abandon)
+                        return strdup("the job is rolled back, but the changes of this step stay");
+                return strdup("undone");
         case TXN_PHASE_UNDO_FAILED:
                 return format("the rollback failed, and is retried%s%s", colon, why ?: "");
         case TXN_PHASE_RETRY:
@@ -169,26 +175,34 @@ static int may_begin(void *world, const Step *step, char **reterr) {
         return r < 0 ? r : 1;
 }
 
-/* dhetcdd notes a request to cancel in the job's record before it stops the unit. */
 static char *canceled(void *world) {
-        _cleanup_(job_record_done) JobRecord record = {};
-        _cleanup_free_ char *path = NULL;
         const Work *w = world;
         char *text;
 
         text = window_canceled(w);
-        if (text || !w->job)
+        if (text)
                 return text;
 
         /* A step may end with -ECANCELED although no signal has come, as a rescue does that only shows its plan. */
         if (sleep_or_cancel(w->cancel_fd, 0) == 0)
                 return NULL;
+        return copy_or_null(work_stop_cause(w));
+}
 
-        path = format("%s/job.json", w->dir);
-        if (!path || job_record_load(path, &record, NULL) < 0 || record.cancel)
-                return NULL;
-        return strdup("nobody canceled the job, but systemd was told to stop or restart its unit, as by a shutdown or "
-                      "an upgrade of packages");
+static int conclude(void *world, TxnState state, char **reterr) {
+        Work *w = world;
+        int r;
+
+        if (state == TXN_REFUSED || !NOTES(w, engine_notes).deephaven_before)
+                return 0;
+
+        work_no_cancel(w);
+        r = processes_conclude(w, state, reterr);
+        if (r < 0)
+                return r;
+
+        installation_note(w, /* ask_etcd= */ state != TXN_STUCK);
+        return 0;
 }
 
 static bool is_refusal(void *world) {
@@ -213,6 +227,7 @@ const TxnOps work_ops = {
         .advice = advice,
         .way_out = way_out_find,
         .give_up = lost_host_give_up,
+        .conclude = conclude,
         .missing = missing,
         .may_begin = may_begin,
         .canceled = canceled,

@@ -2,6 +2,9 @@
 
 #include "work.h"
 
+#include <sys/signalfd.h>
+#include <signal.h>
+
 #include "basic/error.h"
 #include "basic/json-file.h"
 #include "notes.h"
@@ -128,6 +131,59 @@ const Step *work_step(const Work *w, const Step *of_plan, unsigned node) {
                 if (step_is(w->steps.steps[i], of_plan) && w->steps.steps[i]->node == node)
                         return w->steps.steps[i];
         return NULL;
+}
+
+int work_drop_members(Work *w, char **reterr) {
+        char *const *members = NOTES(w, job_notes).already_members;
+        _cleanup_(step_list_done) StepList steps = {};
+        size_t before = strv_length(w->request->nodes);
+        int r;
+
+        r = request_drop_nodes((Request *) w->request, members);
+        if (r < 0)
+                return fail(reterr, r, "the job's nodes cannot be determined: %s", strerror(-r));
+        if (strv_length(w->request->nodes) == before)
+                return 0;
+
+        r = plan_expand(w->plan, strv_length(w->request->nodes), &steps);
+        if (r < 0)
+                return r;
+
+        r = w->transaction ? txn_replace_steps(w->transaction, steps.steps, steps.n) : 0;
+        if (r < 0)
+                return r;
+
+        step_list_done(&w->steps);
+        w->steps = steps;
+        steps = (StepList){};
+        return 0;
+}
+
+static bool is_canceled_in_record(const Work *w) {
+        _cleanup_free_ char *path = format("%s/job.json", w->dir);
+        _cleanup_(job_record_done) JobRecord record = {};
+
+        return w->job && path && job_record_load(path, &record, NULL) >= 0 && record.cancel;
+}
+
+/* A cancellation sends no signal during a rollback, and its signal is lost while that of the window is pending. */
+bool work_is_stopped(Work *w) {
+        struct signalfd_siginfo si;
+        bool signaled = read(w->stop_fd, &si, sizeof(si)) == (ssize_t) sizeof(si);
+
+        if ((signaled && (si.ssi_code != SI_TIMER || host_goes_down())) || is_canceled_in_record(w))
+                w->stopped = true;
+        return w->stopped;
+}
+
+/* dhetcdd notes a request to cancel in the job's record before it stops the unit. */
+const char *work_stop_cause(const Work *w) {
+        if (!w->job || is_canceled_in_record(w))
+                return NULL;
+        if (host_goes_down())
+                return "nobody canceled the job, but this host was shut down or rebooted";
+        return "nobody canceled the job, but systemd was told to stop or restart its unit, as by a shutdown or an "
+               "upgrade of packages";
 }
 
 char *work_package_path(const Work *w) {

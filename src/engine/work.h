@@ -44,16 +44,18 @@ struct Work {
         char *taken_over_from; /* the job's host, where this is not it; NULL otherwise */
         int cancel_fd;         /* readable: the operator wants it back; -1: too late */
         int stop_fd;           /* the same, also after the point of no return; -1 in a recovery */
+        bool stopped;          /* see work_is_stopped() */
 
         EtcdClient *etcd;
         EtcdAccess access;
         uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */
 
         /* What the examination and the backup have found. */
-        const char *needless; /* why no further step has anything to do, static; or NULL */
-        uint64_t db_size;     /* bytes of the largest member's database */
-        bool elects_early;    /* the only member will be told to elect itself after a restart */
-        uint64_t copy_rate;   /* how fast they were read, bytes a second; 0: not known yet */
+        bool before_installer; /* the examination leaves out what the vendor's installer will bring */
+        const char *needless;  /* why no further step has anything to do, static; or NULL */
+        uint64_t db_size;      /* bytes of the largest member's database */
+        bool elects_early;     /* the only member will be told to elect itself after a restart */
+        uint64_t copy_rate;    /* how fast they were read, bytes a second; 0: not known yet */
 };
 
 /* Reads job.json and configuration; no connection is made yet. */
@@ -80,6 +82,16 @@ static inline bool work_is_reverted(const Work *w) {
 static inline bool work_skips(const Work *w, const Step *step) {
         return w->needless && !step->abandon;
 }
+
+/* Drops the nodes that the note "already-members" names from the request, with their steps. */
+int work_drop_members(Work *w, char **reterr) _must_check_;
+
+/* Returns whether a person, or a shutdown, has told the worker to end; the end of the job's window does not count.
+ * It consumes the signal, so that Work.cancel_fd is no longer readable. */
+bool work_is_stopped(Work *w);
+
+/* Returns who has stopped the worker, as a sentence; NULL if the job was canceled. */
+const char *work_stop_cause(const Work *w);
 
 /* Returns the path of the generated package, which only root may read. Caller frees. */
 char *work_package_path(const Work *w);

@@ -138,15 +138,24 @@ char *find_installer_dir(void) {
 int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,
                 const void *userdata, CnfStatus *ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-        _cleanup_(cnf_status_done) CnfStatus s = {};
         int r;
 
         assert(path);
-        assert(ret);
 
         r = cluster_cnf_read(path, &cnf, NULL);
         if (r < 0)
                 return r;
+
+        return compare_cnf(hosts, cnf, members, was_removed, userdata, ret);
+}
+
+int compare_cnf(const InspectedHosts *hosts, const ClusterCnf *cnf, char *const *members, CnfWasRemoved was_removed,
+                const void *userdata, CnfStatus *ret) {
+        _cleanup_(cnf_status_done) CnfStatus s = {};
+        int r;
+
+        assert(ret);
+
         r = cluster_cnf_nodes(cnf, &cnf_system_resolver, &s.nodes);
         if (r < 0)
                 return r;

@@ -27,6 +27,10 @@ typedef bool (*CnfWasRemoved)(const CnfNode *node, const void *userdata);
 int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,
                 const void *userdata, CnfStatus *ret) _must_check_;
 
+/* The same for a file that was read already. */
+int compare_cnf(const InspectedHosts *hosts, const ClusterCnf *cnf, char *const *members, CnfWasRemoved was_removed,
+                const void *userdata, CnfStatus *ret) _must_check_;
+
 static inline bool cnf_status_differs(const CnfStatus *s) {
         return s->has_errors || s->missing || s->removed || s->others;
 }

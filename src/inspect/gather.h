@@ -75,6 +75,14 @@ int inspect_data(const Inspector *in, View *v) _must_check_;
 /* How long a member may take to hash a database of so many bytes. */
 uint64_t hash_timeout(uint64_t db_size);
 
+/* ---- gather-deephaven.c ---- */
+
+/* Asks the hosts of the view for Deephaven's processes, and looks for an unfinished installation on this host. */
+int inspect_deephaven(const InspectedHosts *hosts, View *v) _must_check_;
+
+/* Replaces `facts` with one host's answer, or with its silence. */
+int inspect_deephaven_of(HostClient *client, const char *address, DeephavenFacts *facts) _must_check_;
+
 /* ---- gather-hosts.c ---- */
 
 typedef enum HostDetail {

@@ -35,6 +35,7 @@ void view_hosts_done(View *v) {
                 free(h->admin_error);
                 survey_answer_done(&h->survey);
                 free(h->survey_error);
+                deephaven_facts_done(&h->deephaven);
                 strv_free(h->journal);
                 free(h->undo_error);
         }
@@ -51,6 +52,7 @@ void view_done(View *v) {
         view_hosts_done(v);
         strv_free(TAKE_PTR(v->awaited_running));
         free(TAKE_PTR(v->installer_dir));
+        v->pool = pool_free(v->pool);
 }
 
 ViewHost *view_host(const View *v, const char *address) {
@@ -71,6 +73,20 @@ const HostFacts *view_facts(const View *v, const char *address) {
         const ViewHost *h = view_host(v, address);
 
         return h && host_facts_known(&h->facts) ? &h->facts : NULL;
+}
+
+bool host_has_deephaven(const HostFacts *facts) {
+        const char *script;
+        json_t *present;
+
+        json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
+                if (!json_is_true(present))
+                        return false;
+        return true;
+}
+
+bool view_awaits_installer(const View *v, const ViewHost *h) {
+        return v->job.before_installer && h->role == ROLE_JOINING && !host_has_deephaven(&h->facts);
 }
 
 const TlsFacts *view_member_tls(const View *v, const ViewHost *h) {

@@ -8,6 +8,7 @@
 #include "etcd/etcd-client.h"
 #include "host-role.h"
 #include "protocol/cluster-status.h"
+#include "protocol/job-notes.h"
 #include "remote/host-client.h"
 
 #define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
@@ -103,6 +104,7 @@ typedef struct ViewHost {
         char *admin_error;
         SurveyAnswer survey; /* empty: not asked, or `survey_error` */
         char *survey_error;
+        DeephavenFacts deephaven; /* empty: not asked */
         char **journal;   /* of its etcd after the survey; only where another host's connection to it has failed */
         char *undo_error; /* why it gave no facts for `after_undo` */
 } ViewHost;
@@ -123,6 +125,7 @@ typedef struct ViewSide {
 } ViewSide;
 
 typedef struct View {
+        Pool *pool;
         uint64_t now;    /* CLOCK_REALTIME */
         bool after_undo; /* the hosts' files and roles are as the rollback of the job would leave them */
         ViewCluster cluster;
@@ -134,13 +137,15 @@ typedef struct View {
         const ViewScratch *scratch;    /* NULL: the new nodes run in no scratch cluster */
         char *installer_dir;           /* the folder of the vendor's installer; NULL: not known */
         bool installer_cnf_is_current; /* the cluster.cnf in that folder already names the members */
+        UnfinishedInstallation unfinished_installation; /* of this host; without a text there is none */
         struct {
                 const char *id;                /* NULL: no job */
                 const char *vendor_cluster_id; /* NULL: each host's own counts */
                 uint64_t leaving;              /* the member that it takes out; 0: none */
                 bool move_data_aside;
-                const char *replaces; /* the stuck job that ends with it; NULL: none */
-                bool from_backup;     /* the members get the data of a backup, which has so many bytes: */
+                bool before_installer; /* the vendor's installer is still to run */
+                const char *replaces;  /* the stuck job that ends with it; NULL: none */
+                bool from_backup;      /* the members get the data of a backup, which has so many bytes: */
                 uint64_t backup_bytes;
         } job;
 } View;
@@ -186,6 +191,12 @@ static inline const char *member_address(const ViewMember *m) {
 }
 /* Returns the address of a member, or else whatever names it. */
 const char *member_label(const ViewMember *m);
+
+/* Returns whether a host has the vendor's scripts that an addition needs. */
+bool host_has_deephaven(const HostFacts *facts);
+
+/* Returns whether the host is a new node to which the installer will bring the scripts, the accounts and etcd. */
+bool view_awaits_installer(const View *v, const ViewHost *h);
 
 /* Returns the certificates of a host whose member has started and stays in the cluster; else NULL. */
 const TlsFacts *view_member_tls(const View *v, const ViewHost *h);

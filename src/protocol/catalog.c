@@ -10,6 +10,7 @@
 DEFINE_RECORD(BackupDescription, backup_description,
         FIELD(job, .required = true),
         FIELD(kind),
+        FIELD(of_job),
         FIELD(reason, .required = true),
         FIELD(made_by),
         FIELD(cluster_id),

@@ -16,6 +16,7 @@
 typedef struct BackupDescription {
         Pool *pool;
         const char *job, *kind; /* the job's ID is the backup's */
+        const char *of_job;     /* the job's ID, if the backup has one of its own because that job makes two */
         const char *reason;
         const char *made_by;    /* a host's address */
         const char *cluster_id; /* the vendor's */

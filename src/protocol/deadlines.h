@@ -39,3 +39,10 @@
 #define CATCH_UP_TIMEOUT (60 * USEC_PER_SEC) /* a job waits so long for hosts that have missed something */
 #define CATCH_UP_INTERVAL (300 * USEC_PER_MSEC)
 #define WATCH_TIMEOUT (86400 * USEC_PER_SEC) /* dhetcd-recover.timer starts the next worker */
+
+/* ---- Deephaven's processes ---- */
+
+#define MONIT_ASK_TIMEOUT (15 * USEC_PER_SEC)    /* for one run of "dh_monit status" */
+#define PROCESSES_TIMEOUT (150 * USEC_PER_SEC)   /* for processes that monit is starting */
+#define PROCESSES_GRACE (10 * USEC_PER_SEC)      /* for stopped ones: dh_monit starts them one after another */
+#define MONIT_RETURN_TIMEOUT (30 * USEC_PER_SEC) /* for a monit that does not answer, as just after a boot */

@@ -50,6 +50,8 @@ typedef enum MethodFlags {
         X(AdminUser, admin_user, METHOD_ADMIN | METHOD_TELLS_ADMIN)                                                    \
         X(TryConnect, try_connect, 0)                                                                                  \
         X(Survey, survey, 0)                                                                                           \
+        X(DescribeDeephaven, describe_deephaven, 0)                                                                    \
+        X(StartProcesses, start_processes, 0)                                                                          \
         X(ListBackups, list_backups, METHOD_INSPECTS)                                                                  \
         X(ManageBackups, manage_backups, 0)                                                                            \
         X(TryLogins, try_logins, 0)                                                                                    \

@@ -102,6 +102,10 @@ DEFINE_RECORD(FetchCopyRequest, fetch_copy_request,
 DEFINE_RECORD(RevokeKeyRequest, revoke_key_request,
         FIELD(address));
 
+DEFINE_RECORD(StartProcessesRequest, start_processes_request,
+        FIELD(names),
+        FIELD(all));
+
 DEFINE_RECORD(SetTimerRequest, set_timer_request,
         FIELD(node),
         FIELD_RECORD(schedule, schedule),

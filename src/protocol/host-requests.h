@@ -155,6 +155,13 @@ typedef struct RevokeKeyRequest {
         const char *address;
 } RevokeKeyRequest;
 
+/* Has dh_monit start Deephaven's processes, and does not wait for them. */
+typedef struct StartProcessesRequest {
+        Pool *pool;
+        char *const *names;
+        bool all; /* monit itself too, with "dh_monit up" */
+} StartProcessesRequest;
+
 /* Runs config_generator.sh on copies. The package gets the present passwords and trusts the members. It is kept as
  * host/JOB/package/dh_etcd_config.tgz, and nothing else is changed. */
 typedef struct GenerateRequest {
@@ -323,6 +330,7 @@ typedef struct FetchCopyRequest {
         X(ScriptOutput, script_output)                                                                                 \
         X(TryConnect, try_connect)                                                                                     \
         X(Survey, survey)                                                                                              \
+        X(StartProcesses, start_processes)                                                                             \
         X(ManageBackups, manage_backups)                                                                               \
         X(StoreCopy, store_copy)                                                                                       \
         X(FetchCopy, fetch_copy)                                                                                       \

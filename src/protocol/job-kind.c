@@ -3,7 +3,9 @@
 #include "job-kind.h"
 
 #include <ctype.h>
+#include <systemd/sd-id128.h>
 
+#include "basic/digest.h"
 #include "basic/string-util.h"
 
 const JobOption *job_find_option(const JobKind *kind, const char *name) {
@@ -25,6 +27,22 @@ char *job_title(const JobKind *kind, char *const *nodes) {
         if (title)
                 *title = (char) toupper((unsigned char) *title);
         return title;
+}
+
+bool job_step_lasts(const JobKind *kind, const char *step) {
+        return streq(step, "backup") || (kind && strv_contains((char *const *) kind->lasting_steps, step));
+}
+
+int job_random_id(char ret[static JOB_ID_DIGITS + 1]) {
+        sd_id128_t id;
+        int r;
+
+        r = sd_id128_randomize(&id);
+        if (r < 0)
+                return r;
+
+        hex_encode(id.bytes, JOB_ID_DIGITS / 2, ret);
+        return 0;
 }
 
 bool job_id_is_valid(const char *s) {

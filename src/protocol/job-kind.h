@@ -5,6 +5,7 @@
  * own in src/kinds/NAME/traits.c. */
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #define JOB_NODES_MAX 16U /* of one job */
 
@@ -52,6 +53,8 @@ typedef struct JobKind {
         bool takes_backup;    /* the arguments of its verb are BACKUP [JOB] */
         bool local;           /* its verb names files of this host, so it refuses --host */
 
+        const char *const *lasting_steps; /* those that no rollback undoes, then NULL; may be NULL */
+
         const char *doing;   /* "adding etcd node"; for job_phrase(), like the next one */
         const char *noun;    /* "addition of etcd node" */
         const char *job_did; /* how a job ended well, "added to the etcd cluster" */
@@ -70,6 +73,9 @@ static inline bool job_adds_members(const JobKind *kind) {
         return kind->adds && !kind->rehearses;
 }
 
+/* Returns whether the result of a step stays after a rollback. `kind` may be NULL. */
+bool job_step_lasts(const JobKind *kind, const char *step);
+
 /* Returns NULL if that kind of job takes no such option. */
 const JobOption *job_find_option(const JobKind *kind, const char *name);
 
@@ -79,4 +85,5 @@ char *job_title(const JobKind *kind, char *const *nodes);
 
 /* Every job has an ID, by which its host, all others, their units and the journal know it. */
 #define JOB_ID_DIGITS 8U
+int job_random_id(char ret[static JOB_ID_DIGITS + 1]);
 bool job_id_is_valid(const char *s); /* so many lowercase hexadecimal digits; false for NULL */

@@ -2,6 +2,8 @@
 
 #include "job-notes.h"
 
+#include "basic/string-util.h"
+
 /* clang-format off */
 DEFINE_RECORD(BackupNote, backup_note,
         FIELD(path),
@@ -34,9 +36,36 @@ DEFINE_RECORD(TakeoverNote, takeover_note,
         FIELD(by),
         FIELD(outcome));
 
+DEFINE_RECORD(ProcessNote, process_note,
+        FIELD(host, .required = true),
+        FIELD(name),
+        FIELD(status),
+        FIELD(command),
+        FIELD(unknown, .empty = EMPTY_OMIT));
+
+DEFINE_RECORD(DeephavenNote, deephaven_note,
+        FIELD(state, .required = true),
+        FIELD(running),
+        FIELD_LIST(missing, process_note),
+        FIELD_LIST(started, process_note),
+        FIELD(not_started),
+        FIELD_LIST(unchecked, process_note),
+        FIELD_LIST(outdated, process_note),
+        FIELD(outdated_known));
+
+DEFINE_RECORD(UnfinishedInstallation, unfinished_installation,
+        FIELD(text, .required = true),
+        FIELD(finish, .required = true),
+        FIELD(give_up),
+        FIELD(host));
+
 DEFINE_RECORD(JobNotes, job_notes,
         FIELD(summary),
         FIELD_RECORD(backup, backup_note),
+        FIELD(first_backup, .key = "first-backup"),
+        FIELD(already_members, .key = "already-members"),
+        FIELD_RECORD(deephaven, deephaven_note),
+        FIELD_RECORD(unfinished_installation, unfinished_installation, .key = "unfinished-installation"),
         FIELD(ended_by, .key = "ended-by"),
         FIELD(members),
         FIELD_LIST(left, left_task),
@@ -45,3 +74,19 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD_LIST(voter_history, voter_count, .key = "voter-history"),
         FIELD_RECORD(takeover, takeover_note, .key = "taken-over"));
 /* clang-format on */
+
+char *process_notes_to_string(const ProcessNote *processes, size_t n) {
+        char *list = NULL;
+
+        for (size_t i = 0; i < n; i++) {
+                _cleanup_free_ char *before = list;
+                const char *name = processes[i].name ?: "?";
+                bool last = i + 1 == n;
+
+                if (!last && streq(processes[i + 1].host, processes[i].host))
+                        list = format("%s%s, ", before ?: "", name);
+                else
+                        list = format("%s%s on %s%s", before ?: "", name, processes[i].host, last ? "" : "; ");
+        }
+        return list;
+}

@@ -41,9 +41,54 @@ typedef struct TakeoverNote {
 } TakeoverNote;
 DECLARE_RECORD_PART(TakeoverNote, takeover_note);
 
+typedef struct ProcessNote {
+        const char *host;
+        const char *name;    /* NULL: the note is about the whole host */
+        const char *status;  /* in monit's words, or why it is unknown */
+        const char *command; /* to be run on that host */
+        bool unknown;        /* monit gave no answer, so the process may be running */
+} ProcessNote;
+DECLARE_RECORD_PART(ProcessNote, process_note);
+
+/* Returns "a, b on HOST; c on HOST", or NULL for no processes. Those of one host follow each other. Caller frees. */
+char *process_notes_to_string(const ProcessNote *processes, size_t n);
+
+#define DEEPHAVEN_AS_BEFORE "as-before"
+#define DEEPHAVEN_STOPPED "stopped"
+#define DEEPHAVEN_UNKNOWN "unknown"
+
+/* Deephaven's processes at the end of a job, compared with those that ran before it. */
+typedef struct DeephavenNote {
+        const char *state;
+        unsigned running;     /* of those that ran before */
+        ProcessNote *missing; /* the others, in the order in which they are to be started */
+        size_t n_missing;
+        ProcessNote *started; /* by the job, after its rollback */
+        size_t n_started;
+        const char *not_started; /* why a job with the installer has not started the missing ones */
+        ProcessNote *unchecked;  /* the hosts of which it is unknown what ran before */
+        size_t n_unchecked;
+        ProcessNote *outdated; /* the processes that began before their host's client files changed */
+        size_t n_outdated;
+        bool outdated_known; /* that list is complete */
+} DeephavenNote;
+DECLARE_RECORD_PART(DeephavenNote, deephaven_note);
+
+/* The vendor's installer has begun, and has not run to its end. */
+typedef struct UnfinishedInstallation {
+        const char *text;
+        const char *finish, *give_up; /* commands; there may be no second one */
+        const char *host;             /* where they are to be run; NULL: on this host */
+} UnfinishedInstallation;
+DECLARE_RECORD_PART(UnfinishedInstallation, unfinished_installation);
+
 typedef struct JobNotes {
         const char *summary; /* the text with which the job ends if it succeeds */
         const BackupNote *backup;
+        const char *first_backup;     /* the ID of the backup from before the installer */
+        char *const *already_members; /* those of the job's nodes that somebody else has added */
+        const DeephavenNote *deephaven;
+        const UnfinishedInstallation *unfinished_installation;
         char *const *members; /* their addresses after the job */
         const LeftTask *left; /* for the operator, in order */
         size_t n_left;

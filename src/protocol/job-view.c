@@ -41,6 +41,11 @@ DEFINE_RECORD(JobView, job_view,
         FIELD_RECORD(backup, backup_note, .empty = EMPTY_NULL),
         FIELD(cluster_id, .empty = EMPTY_NULL),
         FIELD_LIST(hosts, job_host),
+        FIELD(partial, .empty = EMPTY_OMIT),
+        FIELD(first_backup),
+        FIELD(already_members, .empty = EMPTY_OMIT),
+        FIELD_RECORD(deephaven, deephaven_note),
+        FIELD_RECORD(unfinished_installation, unfinished_installation),
         FIELD(headline),
         FIELD(consequence, .empty = EMPTY_NULL),
         FIELD(failed_step, .empty = EMPTY_NULL),
@@ -94,7 +99,8 @@ DEFINE_RECORD(JobEntry, job_entry,
         FIELD(queued_usec),
         FIELD(ended_usec),
         FIELD(text, .empty = EMPTY_NULL),
-        FIELD(host, .empty = EMPTY_NULL));
+        FIELD(host, .empty = EMPTY_NULL),
+        FIELD(partial, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(JobList, job_list,
         FIELD_LIST(items, job_entry));
@@ -108,6 +114,25 @@ json_t *job_view_to_json(const JobView *view) {
         if (streq(view->record.state, "unreadable"))
                 return record_write(unreadable_job_type(), view);
         return job_view_write(view);
+}
+
+int job_view_add_line(JobView *view, const char *label, const char *fmt, ...) {
+        AccountLine *lines = pool_calloc(&view->pool, view->n_account + 1, sizeof(AccountLine));
+        char *text;
+        va_list ap;
+
+        va_start(ap, fmt);
+        text = pool_take(&view->pool, format_args(fmt, ap));
+        va_end(ap);
+        if (!lines || !text)
+                return -ENOMEM;
+
+        text_make_printable(text);
+        for (size_t i = 0; i < view->n_account; i++)
+                lines[i] = view->account[i];
+        lines[view->n_account++] = (AccountLine){ .label = label, .text = text };
+        view->account = lines;
+        return 0;
 }
 
 char *job_view_account_text(const JobView *view) {

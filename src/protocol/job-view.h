@@ -44,7 +44,12 @@ typedef struct JobView {
         size_t n_account;
         JobStep *steps;
         size_t n_steps;
+        bool partial; /* it is a rehearsal that has skipped steps */
         const BackupNote *backup;
+        const char *first_backup;
+        char *const *already_members;
+        const DeephavenNote *deephaven;
+        const UnfinishedInstallation *unfinished_installation;
         const char *cluster_id;
         const JobHost *hosts;
         size_t n_hosts;
@@ -68,6 +73,9 @@ DECLARE_RECORD(JobView, job_view);
 /* Writes the members that such a job has: fewer if it is another host's, unreadable, or of 0.1.0. */
 json_t *job_view_to_json(const JobView *view);
 
+/* Appends a line to the account. `label` is static, or NULL. */
+int job_view_add_line(JobView *view, const char *label, const char *fmt, ...) _printf_(3, 4) _must_check_;
+
 /* Returns the lines of the account as "LABEL: TEXT", each with its newline; NULL on OOM. */
 char *job_view_account_text(const JobView *view);
 
@@ -80,6 +88,7 @@ typedef struct JobEntry {
         const char *state;
         uint64_t queued_usec, ended_usec;
         const char *text, *host;
+        bool partial; /* as in JobView */
 } JobEntry;
 DECLARE_RECORD_PART(JobEntry, job_entry);
 

@@ -3,6 +3,7 @@
 protocol_sources = files(
   'catalog.c',
   'cluster-status.c',
+  'deephaven-facts.c',
   'finding.c',
   'forecast.c',
   'history-change.c',

@@ -8,6 +8,8 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "host-call.h"
+#include "protocol/deadlines.h"
+#include "protocol/job-kind.h"
 #include "protocol/survey.h"
 
 #define OUTPUT_LINES_MAX 500U
@@ -88,6 +90,34 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
 
         *ret = (HostAdmin){ .name = strdup(answer.user), .uid = answer.uid, .gid = answer.gid };
         return ret->name ? 0 : -ENOMEM;
+}
+
+int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, char **reterr) {
+        bool valid;
+        int r;
+
+        r = ask(h, HOST_METHOD(DescribeDeephaven), json_object(), 2 * MONIT_ASK_TIMEOUT + CALL_TIMEOUT,
+                deephaven_facts_type(), ret, reterr);
+        if (r < 0)
+                return r;
+
+        valid = ret->n_processes <= PROCESSES_MAX && (!ret->unfinished_by || job_id_is_valid(ret->unfinished_by));
+        FOREACH_ITEM (process, ret, processes)
+                valid = valid && process_name_is_valid(process->name);
+        if (!valid) {
+                deephaven_facts_done(ret);
+                return host_client_bad_answer(h, "DescribeDeephaven", reterr);
+        }
+
+        ret->silent = ret->outside = false;
+        return 0;
+}
+
+int host_start_processes(HostClient *h, const char *job, const StartProcessesRequest *request, char **reterr) {
+        const HostCall call = { .job = job, .timeout = PROCESSES_TIMEOUT };
+
+        return host_client_call(h, HOST_METHOD(StartProcesses), for_call(&call, start_processes_request_write(request)),
+                                PROCESSES_TIMEOUT + PROCESS_GRACE, NULL, reterr);
 }
 
 int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret, char **reterr) {

@@ -19,6 +19,7 @@
 #include <stdint.h>
 
 #include "basic/digest.h"
+#include "protocol/deephaven-facts.h"
 #include "protocol/host-facts.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
@@ -73,6 +74,11 @@ typedef struct HostAdmin {
         uint32_t uid, gid;
 } HostAdmin;
 int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) _must_check_;
+
+/* DescribeDeephaven() → its version and processes. StartProcesses(job, names or all) does not wait for them. */
+int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, char **reterr) _must_check_;
+int host_start_processes(HostClient *h, const char *job, const StartProcessesRequest *request,
+                         char **reterr) _must_check_;
 
 /* Lock(job, …): durably locks the host for one job, which may lock it again.
  * -EBUSY: the text names job and coordinator.

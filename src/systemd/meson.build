@@ -14,6 +14,7 @@ systemd_sources = files(
   'unit-dependents.c',
   'unit-failure.c',
   'unit-io.c',
+  'unit-leftovers.c',
   'unit-run.c',
   'unit-state.c',
 )

@@ -40,7 +40,8 @@ static void add(Properties *p, const char *name, const char *type, ...) {
         close_property(p);
 }
 
-static void add_command(Properties *p, const char *name, const char *const *command, const char *const *more) {
+static void add_command(Properties *p, const char *name, const char *const *command, const char *const *more,
+                        bool ignore_failure) {
         if (!command || !open_property(p, name, "a(sasb)"))
                 return;
         RET_GATHER(p->error, sd_bus_message_open_container(p->message, 'a', "(sasb)"));
@@ -52,7 +53,7 @@ static void add_command(Properties *p, const char *name, const char *const *comm
         for (; more && *more; more++)
                 RET_GATHER(p->error, sd_bus_message_append(p->message, "s", *more));
         RET_GATHER(p->error, sd_bus_message_close_container(p->message));
-        RET_GATHER(p->error, sd_bus_message_append(p->message, "b", /* ignore_failure= */ 0));
+        RET_GATHER(p->error, sd_bus_message_append(p->message, "b", (int) ignore_failure));
         RET_GATHER(p->error, sd_bus_message_close_container(p->message));
         RET_GATHER(p->error, sd_bus_message_close_container(p->message));
         close_property(p);
@@ -97,8 +98,10 @@ static void add_process(Properties *p, const TransientUnit *u) {
 
         /* ExecStart= comes last: with each command systemd 239 writes an empty ExecStart= into the unit's file, which
          * counts after a reload. */
-        add_command(p, "ExecStopPost", u->stop_argv, NULL);
-        add_command(p, "ExecStart", u->argv, u->more_argv);
+        add_command(p, "ExecStopPost", u->stop_argv, NULL, /* ignore_failure= */ false);
+        add_command(p, "ExecStart", u->argv, u->more_argv, u->may_fail);
+        if (u->remains)
+                add(p, "RemainAfterExit", "b", 1);
 
         /* systemd 239 reads past this list, and takes the length of the next property's name for a status too. That
          * length must not be 1 or 11. */

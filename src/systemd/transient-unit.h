@@ -21,6 +21,8 @@ typedef struct TransientUnit {
         const char *const *more_argv; /* follows `argv` */
         const char *const *stop_argv; /* ExecStopPost= */
         int success_status;           /* besides 0; needs a stop_timeout */
+        bool may_fail; /* systemd logs no failure of `argv`; the caller judges it, after unit_state_heed_failure() */
+        bool remains;  /* the unit and the processes that `argv` has left stay until the unit is stopped */
         uint64_t start_timeout, stop_timeout, runtime_max;
 
         const char *user, *group, *working_directory, *runtime_directory;

@@ -71,6 +71,23 @@ const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STA
         return ret;
 }
 
+int unit_state_heed_failure(UnitState *state) {
+        char *result;
+
+        assert(state);
+
+        if (!streq(state->result, "success") || state->exec_main_status == 0)
+                return 0;
+
+        result = strdup(state->exec_main_code == CLD_EXITED ? "exit-code" : "signal");
+        if (!result)
+                return -ENOMEM;
+
+        free(state->result);
+        state->result = result;
+        return 0;
+}
+
 bool unit_failed_in_setup(const UnitState *state) {
         assert(state);
 

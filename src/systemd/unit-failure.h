@@ -16,6 +16,9 @@ const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STA
  * Before version 243 systemd does not tell the kernel's kills from others. */
 const char *unit_kill_cause(const char *result, bool by_sigkill);
 
+/* Gives a unit with TransientUnit.may_fail the result that it would have had without. */
+int unit_state_heed_failure(UnitState *state) _must_check_;
+
 /* Returns whether systemd failed to set up the service's process, so that its program never ran. */
 bool unit_failed_in_setup(const UnitState *state);
 

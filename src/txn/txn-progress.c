@@ -56,6 +56,22 @@ static void load_progress(Txn *t) {
         }
 }
 
+int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
+        StepProgress *progress = calloc(n, sizeof(StepProgress));
+
+        if (!progress)
+                return -ENOMEM;
+
+        free(t->progress);
+        t->progress = progress;
+        t->steps = steps;
+        t->n_steps = n;
+        t->at = 0;
+        load_progress(t);
+        skip_newer_steps(t);
+        return 0;
+}
+
 int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits,
             void *world, Txn **ret, char **reterr) {
         _cleanup_(txn_freep) Txn *t = calloc(1, sizeof(Txn));
@@ -63,16 +79,15 @@ int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *o
 
         if (!t)
                 return -ENOMEM;
-        *t = (Txn){ .steps = steps, .n_steps = n, .ops = ops, .limits = *limits, .world = world };
-        t->progress = calloc(n, sizeof(StepProgress));
-        if (!t->progress)
-                return -ENOMEM;
+        *t = (Txn){ .ops = ops, .limits = *limits, .world = world };
 
         r = txn_log_open(dir, /* create= */ true, &t->log, reterr);
         if (r < 0)
                 return r;
-        load_progress(t);
-        skip_newer_steps(t);
+
+        r = txn_replace_steps(t, steps, n);
+        if (r < 0)
+                return r;
 
         *ret = TAKE_PTR(t);
         return 0;

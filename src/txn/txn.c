@@ -61,7 +61,7 @@ static char *last_words(const Txn *t) {
 
 /* Writes the end, unless the like of it is there already; returns the state. `cause` (may be NULL) is why it did not
  * go on at first. */
-static int end_for(Txn *t, TxnState state, const char *why, const char *cause, char **reterr) {
+static int write_end(Txn *t, TxnState state, const char *why, const char *cause, char **reterr) {
         TxnRecord fields = { .state = txn_state_to_string(state), .why = why, .cause = cause };
         _cleanup_free_ char *advice = NULL, *text = NULL;
         const TxnRecords *records = txn_log_records(t->log);
@@ -85,16 +85,36 @@ static int end_for(Txn *t, TxnState state, const char *why, const char *cause, c
         return state;
 }
 
+static int conclude(Txn *t, TxnState state, char **reterr) {
+        return t->ops->conclude ? t->ops->conclude(t->world, state, reterr) : 0;
+}
+
+static int end_for(Txn *t, TxnState state, const char *why, const char *cause, char **reterr) {
+        int r;
+
+        r = conclude(t, state, reterr);
+        if (r < 0)
+                return r;
+
+        return write_end(t, state, why, cause, reterr);
+}
+
 int txn_end(Txn *t, TxnState state, const char *why, char **reterr) {
         return end_for(t, state, why, NULL, reterr);
 }
 
 /* All is done, or undone; `why` (may be NULL) is why it went back. */
 static int end_complete(Txn *t, TxnState state, const char *why, char **reterr) {
-        _cleanup_free_ char *missing = t->ops->missing ? t->ops->missing(t->world) : NULL,
-                            *text = missing && why ? format("%s; %s", why, missing) : NULL;
+        _cleanup_free_ char *missing = NULL, *text = NULL;
+        int r;
 
-        return txn_end(t, missing ? TXN_FAILED : state, text ?: missing ?: why, reterr);
+        r = conclude(t, state, reterr);
+        if (r < 0)
+                return r;
+
+        missing = t->ops->missing ? t->ops->missing(t->world) : NULL;
+        text = missing && why ? format("%s; %s", why, missing) : NULL;
+        return write_end(t, missing ? TXN_FAILED : state, text ?: missing ?: why, NULL, reterr);
 }
 
 /* Before something is tried again. -ESHUTDOWN: not by this worker, as its host shuts down and must not wait for it. */

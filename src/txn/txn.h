@@ -74,6 +74,9 @@ typedef struct TxnOps {
         /* Returns a sentence on what a completed or rolled-back transaction has not achieved, which makes it failed, or
          * NULL. Caller frees. May be NULL. */
         char *(*missing)(void *world);
+        /* Called before the end is written, and before missing(). An error leaves the transaction to its recovery. May
+         * be NULL. */
+        int (*conclude)(void *world, TxnState state, char **reterr);
         /* Asked before each step up to the commit, and answers like Step.check. May be NULL. */
         int (*may_begin)(void *world, const Step *step, char **reterr);
         /* Why -ECANCELED came, as a sentence that the caller frees; NULL: as the step says. May be NULL. */
@@ -93,6 +96,9 @@ int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *o
             void *world, Txn **ret, char **reterr) _must_check_;
 Txn *txn_free(Txn *t);
 DEFINE_CLEANUP(Txn *, txn_free)
+
+/* Replaces the steps. The new list may only lack steps that were not begun. */
+int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) _must_check_;
 
 /* Runs the plan from its beginning: the log must be empty (-EEXIST: recover it instead). Returns the state it ended in,
  * a final one or TXN_STUCK, or a negative errno where even the log could not be written: the transaction is then open

@@ -15,6 +15,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
+#include "deephaven/installer-answer.h"
 #include "election.h"
 #include "engine/history/keeper.h"
 #include "engine/probe.h"
@@ -136,6 +137,10 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
         int r, taken;
 
         r = txn_new(w->dir, w->steps.steps, w->steps.n, &work_ops, &how.limits, w, &w->transaction, reterr);
+        if (r < 0)
+                return r;
+
+        r = work_drop_members(w, reterr);
         if (r < 0)
                 return r;
         (void) sd_notify(0, "READY=1");
@@ -276,6 +281,8 @@ int main(int argc, char *argv[]) {
                 cancel_fd = open_cancel_fd();
                 return prove_and_report(argv[2], cancel_fd);
         }
+        if (argc == 4 && streq(argv[1], "folder"))
+                return installer_answer_print(argv[2], /* need_jar= */ streq(argv[3], "jar"));
         if (argc >= 4 && streq(argv[1], "terminal"))
                 return terminal_exec(argv[2], argv + 3);
         if (argc == 4 && streq(argv[1], "elect")) {
@@ -292,6 +299,7 @@ int main(int argc, char *argv[]) {
                                 "       dhetcd-worker prove DIRECTORY\n"
                                 "       dhetcd-worker checks\n"
                                 "       dhetcd-worker elect CLUSTER-ID MEMBER-ID\n"
+                                "       dhetcd-worker folder DIRECTORY jar|-\n"
                                 "       dhetcd-worker terminal DEVICE PROGRAM [ARGUMENT]...\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;

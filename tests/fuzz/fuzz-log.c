@@ -62,7 +62,7 @@ static void ask_records(const TxnRecords *records) {
 
         MUST(state >= 0 && state < _TXN_STATE_MAX && (state == TXN_EMPTY) == (records->n_items == 0));
         MUST(!txn_is_at_end(records) || state >= TXN_SUCCEEDED);
-        MUST(job_view_add_steps(&view, records) >= 0 && view.n_steps <= records->n_items);
+        MUST(job_view_add_steps(&view, NULL, records) >= 0 && view.n_steps <= records->n_items);
         MUST(!why == !txn_cause_of(records));
         MUST(!txn_last_words_of(records) || why);
         MUST(!txn_advice_of(records) || state == TXN_STUCK);

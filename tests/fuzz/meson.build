@@ -23,6 +23,7 @@ if get_option('fuzz')
     'login-keys' : [[], disk, []],
     'last-words' : [[], remote, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
+    'monit-output' : [[], disk, []],
     'next-command' : [[], protocol, []],
     'package' : [[], disk, []],
     'survey' : [[], inspect, []],

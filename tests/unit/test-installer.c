@@ -178,13 +178,16 @@ static void test_links(void **state) {
 }
 
 static void test_all_faults_at_once(void **state) {
+        _cleanup_free_ char *command = format("; run: chmod go-w '%s' '%s/cluster.cnf' '%s/master_install.sh' "
+                                              "'%s/Installer-1.jar'",
+                                              dir, dir, dir, dir);
+
         put("cluster.cnf", CNF, 0646);
         put("master_install.sh", "", 0757);
-        assert_int_equal(chmod(dir, 0757), 0);
-        expect("cluster.cnf is writable");
-        expect("master_install.sh is writable");
         put("Installer-1.jar", "", 0646);
-        expect("Installer-1.jar is writable");
+        assert_int_equal(chmod(dir, 0757), 0);
+        expect("Installer-1.jar are writable by users other than");
+        expect(command);
 }
 
 static void test_others_can_change_it(void **state) {

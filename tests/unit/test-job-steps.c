@@ -17,7 +17,7 @@ static void test_done_and_undone(void **state) {
         _cleanup_(job_view_done) JobView view = {};
         const JobStep *unpack;
 
-        assert_int_equal(job_view_add_steps(&view, records), 0);
+        assert_int_equal(job_view_add_steps(&view, NULL, records), 0);
         records = txn_records_free(records);
         assert_int_equal(view.n_steps, 2);
         assert_string_equal(view.steps[0].state, "undone");
@@ -27,6 +27,22 @@ static void test_done_and_undone(void **state) {
         assert_string_equal(unpack->why, "no");
         assert_int_equal(unpack->undone_usec, 50);
         assert_string_equal(json_get_string(unpack->hosts, "10.0.0.1"), "ab");
+}
+
+static void test_lasting_steps_are_not_undone(void **state) {
+        const JobKind kind = { .lasting_steps = (const char *const[]){ "install", NULL } };
+        _cleanup_(txn_records_freep) TxnRecords *records =
+                records_of("[{'type':'intent','step':'install','time':10},{'type':'done','step':'install','time':15},"
+                           "{'type':'intent','step':'lock','time':16},{'type':'done','step':'lock','time':17},"
+                           "{'type':'intent','step':'backup','time':20},{'type':'undo','time':31},"
+                           "{'type':'end','state':'rolled-back','time':50}]");
+        _cleanup_(job_view_done) JobView view = {};
+
+        assert_int_equal(job_view_add_steps(&view, &kind, records), 0);
+        assert_string_equal(view.steps[0].state, "done");
+        assert_int_equal(view.steps[0].undo_usec, 0);
+        assert_string_equal(view.steps[1].state, "undone");
+        assert_string_equal(view.steps[2].state, "failed");
 }
 
 static void test_newest_note_counts(void **state) {
@@ -49,15 +65,16 @@ static void test_nonsense(void **state) {
                            "{'type':'intent','step':'a','time':'b'},{'type':'intent','step':'b'}]");
         _cleanup_(job_view_done) JobView view = {};
 
-        assert_int_equal(job_view_add_steps(&view, NULL), 0);
+        assert_int_equal(job_view_add_steps(&view, NULL, NULL), 0);
         assert_int_equal(view.n_steps, 0);
-        assert_int_equal(job_view_add_steps(&view, records), 0);
+        assert_int_equal(job_view_add_steps(&view, NULL, records), 0);
         assert_int_equal(view.n_steps, 1);
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_done_and_undone),
+                cmocka_unit_test(test_lasting_steps_are_not_undone),
                 cmocka_unit_test(test_newest_note_counts),
                 cmocka_unit_test(test_nonsense),
         };

@@ -154,6 +154,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
         /* An answer that is invalid counts as none. */
         (void) (host_facts_read(json_object_get(entry, "facts"), &h->facts, NULL) < 0);
         (void) (survey_answer_read(json_object_get(entry, "survey"), &h->survey, NULL) < 0);
+        (void) (deephaven_facts_read(json_object_get(entry, "deephaven"), &h->deephaven, NULL) < 0);
         h->survey_error = copy_or_null(json_get_string(entry, "survey_error"));
         if (json_get_string(entry, "logs"))
                 assert_int_equal(strv_append(&h->journal, json_get_string(entry, "logs")), 0);
@@ -186,6 +187,7 @@ void fixture_view(json_t *description, View *ret) {
                 .job.vendor_cluster_id = json_get_string(description, "vendor_cluster_id"),
                 .job.from_backup = json_get_integer(description, "backup_bytes", 0) > 0,
                 .job.backup_bytes = (uint64_t) json_get_integer(description, "backup_bytes", 0),
+                .job.before_installer = json_is_true(json_object_get(description, "before_installer")),
                 .job.leaving = (uint64_t) json_get_integer(description, "leaving", 0),
         };
         assert_true(c->list && c->members && c->strangers && ret->hosts);

@@ -4,12 +4,14 @@
 
 #include "backup-verbs.h"
 #include "basic/names.h"
+#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "cli/command-line.h"
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
+#include "request-paths.h"
 #include "verb-cluster.h"
 #include "verb-plan.h"
 
@@ -156,8 +158,11 @@ static void print_command(const char *kind, const PlanAnswer *v) {
                 return;
         }
 
-        printf("Nothing was changed. To do it: dhetcd %s %s%s%s%s%s\n", kind, given ?: "", args.request ? " " : "",
-               args.old ?: "", args.old ? " " : "", nodes ?: "NODE");
+        printf("Nothing was changed. To do it: dhetcd %s ", kind);
+        if (args.installer_dir)
+                printf("--installer-dir=%s ", SHELL_QUOTED(args.installer_dir));
+        printf("%s%s%s%s%s\n", given ?: "", args.request ? " " : "", args.old ?: "", args.old ? " " : "",
+               nodes ?: "NODE");
 }
 
 /* While another job runs; all others are refused then. */
@@ -229,7 +234,7 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         if (use != PLAN_REFUSAL || plan.refused)
                 return show_plan(kind, &plan, json, r >= 0 ? running : "", use);
 
-        /* No verb shows the plan of the installer, so its warnings would be seen only at night. */
+        /* A schedule shows no plan, so the installer's warnings would be seen only at night. */
         if (args.installer_dir && args.json == JSON_OFF && !args.quiet)
                 print_hazards(plan.hazards);
         return EXIT_DONE;
@@ -245,11 +250,20 @@ static int plan_usage(void) {
 }
 
 int verb_plan(int argc, char **argv) {
-        const JobKind *named = job_kind_from_string(argv[1]), *kind = named ?: job_kind_from_string(DEFAULT_KIND);
+        const JobKind *named = job_kind_from_string(argv[1]),
+                      *kind = named ?: job_kind_from_string(args.installer_dir ? "grow" : DEFAULT_KIND);
         char **words = argv + (named ? 2 : 1);
 
         if (!kind->previews)
                 return plan_usage();
+
+        if (args.installer_dir && !job_find_option(kind, "installer-dir"))
+                return plan_usage();
+        if (job_find_option(kind, "installer-dir")) {
+                int k = request_installer(kind);
+                if (k != EXIT_DONE)
+                        return k;
+        }
 
         if (kind->takes_backup) {
                 int k = request_backup_and_job(kind->name, words);

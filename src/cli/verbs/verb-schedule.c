@@ -20,6 +20,7 @@
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
 #include "systemd/timer-state.h"
+#include "request-paths.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
 
@@ -151,22 +152,11 @@ static void fix_date(uint64_t usec) {
 
 /* Unlike "grow", this passes on no ssh agent: the checks now must lack what the night will lack. */
 static int request_installer_dir(void) {
-        _cleanup_free_ char *dir = NULL;
-
         if (!args.installer_dir && json_object_get(args.options, "no-ssh-check")) {
                 fprintf(stderr, "dhetcd: --no-ssh-check needs --installer-dir=\n");
                 return EXIT_USAGE;
         }
-        if (!args.installer_dir)
-                return EXIT_DONE;
-
-        dir = realpath(args.installer_dir, NULL);
-        if (!dir) {
-                fprintf(stderr, "dhetcd: %s: %s\n", args.installer_dir, strerror(errno));
-                return EXIT_FAILED;
-        }
-        request_set("installer-dir", json_string(dir));
-        return EXIT_DONE;
+        return args.installer_dir ? request_path("installer-dir", args.installer_dir) : EXIT_DONE;
 }
 
 int verb_schedule(int argc, char **argv) {

@@ -10,41 +10,9 @@
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 #include "protocol/probe.h"
+#include "request-paths.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
-
-/* What the daemon is to open: an absolute path without symlinks. A failure has been said. */
-static int request_path(const char *name, const char *path) {
-        _cleanup_free_ char *real = realpath(path, NULL);
-
-        if (!real) {
-                fprintf(stderr, "dhetcd: %s: %s\n", path, strerror(errno));
-                return EXIT_FAILED;
-        }
-        request_set(name, json_string(real));
-        return EXIT_DONE;
-}
-
-/* The worker passes the agent on only if the caller owns the folder. */
-static int request_installer(const JobKind *kind) {
-        const char *agent = getenv("SSH_AUTH_SOCK");
-        _cleanup_free_ char *socket = agent ? realpath(agent, NULL) : NULL;
-
-        if (!args.installer_dir && !job_find_option(kind, "installer-dir")->required)
-                return EXIT_DONE;
-        if (!args.installer_dir) {
-                fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
-                return EXIT_USAGE;
-        }
-        if (args.host) {
-                fprintf(stderr, "dhetcd: --installer-dir= names a folder of this host, and excludes --host\n");
-                return EXIT_USAGE;
-        }
-
-        if (socket)
-                request_set("ssh-agent", json_string(socket));
-        return request_path("installer-dir", args.installer_dir);
-}
 
 static int start_job_of_kind(const char *kind, char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;

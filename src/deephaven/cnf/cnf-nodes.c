@@ -272,3 +272,10 @@ const CnfNode *cnf_nodes_find(const CnfNodes *nodes, const char *host) {
                         found = nodes->items + i;
         return found;
 }
+
+bool cnf_node_is_this_host(const CnfNode *node) {
+        STRV_FOREACH (address, node->addresses)
+                if (address_is_local(*address) > 0)
+                        return true;
+        return false;
+}

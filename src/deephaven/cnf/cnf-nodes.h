@@ -42,6 +42,8 @@ int cluster_cnf_nodes(const ClusterCnf *c, const CnfResolver *resolver, CnfNodes
  * node is preferred. Looks nothing up. */
 const CnfNode *cnf_nodes_find(const CnfNodes *nodes, const char *host);
 
+bool cnf_node_is_this_host(const CnfNode *node);
+
 /* The canonical spelling of an IP address, or NULL if the text is none. Points into `buffer`. */
 const char *cnf_address(const char *text, char buffer[static 46]);
 

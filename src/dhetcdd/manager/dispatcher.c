@@ -7,6 +7,7 @@
 #include "basic/event.h"
 #include "basic/problem.h"
 #include "basic/time-of-day.h"
+#include "dhetcdd/account-deephaven.h"
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/job-steps.h"
 #include "prune.h"
@@ -25,13 +26,13 @@ struct Dispatcher {
 
 static void dispatch(Dispatcher *d);
 
-/* Adds what the log says about a success. The result points into `scratch`. */
+/* Adds what the log says about the end. The result points into `scratch`. */
 static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobResult *result) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         const JobStep *lock;
         JobNotes notes;
 
-        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(scratch, records) < 0 ||
+        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(scratch, j->kind, records) < 0 ||
             job_read_notes(records, &scratch->pool, &notes) < 0)
                 return;
 
@@ -40,6 +41,8 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
         result->summary = notes.summary;
         result->displaced = notes.ended_by;
         result->went_back = txn_went_back(records);
+        result->already_members = notes.already_members;
+        scratch->deephaven = notes.deephaven;
 }
 
 static void end_displaced(JobStore *s, const Job *j, TxnState log) {
@@ -56,7 +59,7 @@ static void end_displaced(JobStore *s, const Job *j, TxnState log) {
 static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reason) {
         _cleanup_(job_view_done) JobView scratch = {};
         JobResult result = { .state = log, .reason = reason };
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ char *text = NULL, *warning = NULL, *warned = NULL;
         Dispatcher *d = userdata;
         JobStore *s = d->store;
         JobState state;
@@ -64,7 +67,7 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reaso
         d->run = job_run_free(d->run);
         s->queue.active = NULL;
 
-        if (log == TXN_SUCCEEDED || log == TXN_FAILED)
+        if (log == TXN_SUCCEEDED || log == TXN_FAILED || log == TXN_ROLLED_BACK)
                 read_result(s, j, &scratch, &result);
         state = job_ending(j, &result, &text);
 
@@ -76,7 +79,11 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reaso
                 if (!result.went_back)
                         return job_end_refused_rollback(s, j, state, text ?: "the rollback was refused");
         }
-        job_end(s, j, state, text ?: job_state_to_string(state));
+
+        /* The text is all that a list of jobs or a chat shows. */
+        warning = job_describe_missing(scratch.deephaven);
+        warned = text && warning ? format("%s. %s", warning, text) : NULL;
+        job_end(s, j, state, warned ?: text ?: job_state_to_string(state));
 }
 
 /* Reports to each queued job what it waits for; logs an event only when that has changed. */

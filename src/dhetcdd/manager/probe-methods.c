@@ -5,7 +5,6 @@
 #include "basic/names.h"
 #include "basic/node-name.h"
 #include "dhetcdd/v0/v0-records.h"
-#include "protocol/schedule.h"
 #include "reply.h"
 
 int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -56,7 +55,7 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
         r = job_request_read_any(message, &q, error);
         if (r < 0)
                 return r;
-        if (!q.kind->previews && !streq(q.kind->name, schedule_kind(q.options)))
+        if (!q.kind->previews)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "No plan can be shown for %s", q.kind->name);
 
         /* The checks of the installer run programs as the owner of its folder. */

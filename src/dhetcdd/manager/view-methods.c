@@ -8,6 +8,7 @@
 #include "basic/record-array.h"
 #include "dhetcdd/history-list.h"
 #include "dhetcdd/job-account.h"
+#include "dhetcdd/job-steps.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/other-jobs.h"
 #include "dhetcdd/v0/v0-records.h"
@@ -62,6 +63,12 @@ static JobEntry entry_of(const JobRecord *record, const char *host, unsigned pos
         };
 }
 
+static bool is_partial_rehearsal(const JobStore *s, const Job *j) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+
+        return j->kind->rehearses && job_read_log(j, s->dir, &records, NULL) >= 0 && job_is_partial(j->kind, records);
+}
+
 int manager_method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(other_jobs_done) OtherJobs others = {};
         _cleanup_(job_list_done) JobList list = {};
@@ -83,7 +90,8 @@ int manager_method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_err
         for (size_t i = 0; i < q->n; i++) {
                 JobRecord record = job_to_record(q->jobs[i]);
 
-                list.items[list.n_items++] = entry_of(&record, NULL, job_queue_position(q, q->jobs[i]));
+                list.items[list.n_items] = entry_of(&record, NULL, job_queue_position(q, q->jobs[i]));
+                list.items[list.n_items++].partial = is_partial_rehearsal(&m->store, q->jobs[i]);
         }
 
         json = record_write_array(job_list_type(), &list);

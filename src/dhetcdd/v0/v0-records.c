@@ -82,7 +82,7 @@ static int add_steps(JobView *view, const TxnRecords *records, unsigned node) {
                 if (!streq(record->type, "undo"))
                         forward[n++] = *record;
 
-        r = job_view_add_steps(view, &(TxnRecords){ .items = forward, .n_items = n });
+        r = job_view_add_steps(view, /* kind= */ NULL, &(TxnRecords){ .items = forward, .n_items = n });
         if (r < 0)
                 return r;
 

@@ -14,6 +14,7 @@
 #include "basic/json-file.h"
 #include "basic/json-util.h"
 #include "basic/untrusted-path.h"
+#include "disk/own-address.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
 
@@ -386,6 +387,22 @@ static void remove_expired(const BackupStore *s, const char *index) {
         }
 }
 
+static void remove_further_backups(const BackupStore *s) {
+        _cleanup_(stored_backups_done) StoredBackups all = {};
+        char address[256];
+
+        if (backup_store_list(s, &all) < 0)
+                return;
+
+        FOREACH_ITEM (b, &all, items) {
+                if (!job_id_is_valid(b->about.of_job) || job_has_file(s, b->about.of_job, "."))
+                        continue;
+                if (streq(b->about.made_by, host_own_address(address)) && !b->stray &&
+                    !backup_store_is_last_verified(s, b->about.job))
+                        (void) (backup_store_remove(b, NULL) < 0);
+        }
+}
+
 void backup_store_sweep(const BackupStore *s) {
         _cleanup_free_ char *backups = format("%s/backups", s->state_dir);
 
@@ -393,6 +410,7 @@ void backup_store_sweep(const BackupStore *s) {
                 return;
 
         remove_partial_folders(backups);
+        remove_further_backups(s);
         if (!s->directory)
                 return;
         remove_partial_folders(s->directory);

@@ -4,7 +4,7 @@
 /* The backups of this host. Each is a folder that is named after its job:
  *
  *   STATE/jobs/JOB      a backup that lives as long as its job's record
- *   STATE/backups/JOB   a nightly backup, or the copy of another host's
+ *   STATE/backups/JOB   a nightly backup, or the copy of another host's. A job's further backup has an ID of its own
  *   DIRECTORY/JOB       either of them, with [backup] Directory=. For the former, STATE/backups/JOB is a link to it
  *
  * A nightly backup or a copy is assembled in a partial folder, which is not listed, and then renamed. */

@@ -12,6 +12,7 @@
 #include "engine/gather.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
+#include "engine/processes/ask.h"
 #include "engine/judge.h"
 #include "engine/steps/lock.h"
 #include "engine/steps/steps.h"
@@ -265,6 +266,10 @@ int work_check_revert(Work *w, bool force, char **reterr) {
         w->revert = REVERT_CHECKING;
         r = lock_and_check(w, force, reterr);
         FAILPOINT("revert", "probe", "done");
+        if (r < 0)
+                return r;
+
+        r = processes_note_roster(w, reterr);
         if (r < 0)
                 return r;
 

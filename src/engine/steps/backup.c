@@ -119,9 +119,14 @@ static int save_data(Work *w, void *userdata, char **reterr) {
         return 0;
 }
 
+/* Returns whether the backup has a folder in the store's home, beside those of the jobs. */
+static bool stands_alone(const Saving *s) {
+        return streq(s->about.reason, BACKUP_NIGHTLY) || s->about.of_job;
+}
+
 static int choose_folder(const Work *w, Saving *s, char **reterr) {
-        if (streq(s->about.reason, BACKUP_NIGHTLY))
-                return backup_store_begin(BACKUP_STORE(w->config), w->job, &s->folder, reterr);
+        if (stands_alone(s))
+                return backup_store_begin(BACKUP_STORE(w->config), s->about.job, &s->folder, reterr);
         if (w->config->backup_directory)
                 return backup_store_make_folder(BACKUP_STORE(w->config), w->job, &s->folder, reterr);
 
@@ -182,46 +187,56 @@ static int fill_folder(Work *w, Saving *s, char **reterr) {
         if (r < 0)
                 return r;
 
-        if (!streq(s->about.reason, BACKUP_NIGHTLY))
+        if (!stands_alone(s))
                 return 0;
 
-        s->path = pool_format(&s->pool, "%s/%s/" BACKUP_SNAPSHOT, BACKUP_HOME(w->config), w->job);
+        s->path = pool_format(&s->pool, "%s/%s/" BACKUP_SNAPSHOT, BACKUP_HOME(w->config), s->about.job);
         if (!s->path)
                 return -ENOMEM;
-        return backup_store_commit(BACKUP_STORE(w->config), w->job, reterr);
+        return backup_store_commit(BACKUP_STORE(w->config), s->about.job, reterr);
+}
+
+static int save_as(Work *w, const char *id, const char *reason, Saving *s, char **reterr) {
+        char address[256];
+        int r;
+
+        s->about = (BackupDescription){
+                .job = id,
+                .of_job = streq(id, w->job) ? NULL : w->job,
+                .kind = w->request->kind->name,
+                .reason = reason,
+                .made_by = pool_strdup(&s->pool, host_own_address(address)),
+                .cluster_id = w->roster.cluster_id ?: backup_store_cluster_id(&s->pool),
+        };
+
+        backup_store_sweep(BACKUP_STORE(w->config));
+        r = choose_folder(w, s, reterr);
+        if (r < 0)
+                return r;
+
+        r = fill_folder(w, s, reterr);
+        if (r < 0) {
+                backup_store_discard(BACKUP_STORE(w->config), id);
+                return r;
+        }
+
+        work_progress_of(w, s->source, &(Progress){},
+                         "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
+                         s->snapshot.bytes >> 10, s->source->address, s->path, s->before.revision, s->snapshot.sha256);
+        return 0;
 }
 
 int backup_save(Work *w, const char *reason, char **reterr) {
         _cleanup_(saving_done) Saving s = {};
-        char address[256];
         int r;
 
-        s.about = (BackupDescription){
-                .job = w->job,
-                .kind = w->request->kind->name,
-                .reason = reason,
-                .made_by = host_own_address(address),
-                .cluster_id = w->roster.cluster_id ?: backup_store_cluster_id(&s.pool),
-        };
-
-        backup_store_sweep(BACKUP_STORE(w->config));
-        r = choose_folder(w, &s, reterr);
+        r = save_as(w, w->job, reason, &s, reterr);
         if (r < 0)
                 return r;
-
-        r = fill_folder(w, &s, reterr);
-        if (r < 0) {
-                backup_store_discard(BACKUP_STORE(w->config), w->job);
-                return r;
-        }
 
         r = link_from_job(w, &s, reterr);
         if (r < 0)
                 return r;
-
-        work_progress_of(w, s.source, &(Progress){},
-                         "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
-                         s.snapshot.bytes >> 10, s.source->address, s.path, s.before.revision, s.snapshot.sha256);
 
         const BackupNote backup = {
                 .path = s.path,
@@ -253,4 +268,31 @@ const Step step_backup = {
         .asks = CHANGES_THIS_HOST,
         .foresee = backup_foresee,
         .apply = backup_apply,
+};
+
+/* The job's own ID is for its later backup. */
+static int first_backup_apply(void *world, char **reterr) {
+        _cleanup_(saving_done) Saving s = {};
+        char id[JOB_ID_DIGITS + 1];
+        Work *w = world;
+        int r;
+
+        r = job_random_id(id);
+        if (r < 0)
+                return r;
+
+        r = save_as(w, id, BACKUP_JOB, &s, reterr);
+        if (r < 0)
+                return r;
+
+        return NOTE(w, job_notes, first_backup, id, reterr);
+}
+
+const Step step_first_backup = {
+        .name = "first-backup",
+        .title = "Saving a backup of etcd's data from before the installer",
+        .asks = CHANGES_THIS_HOST,
+        .refuses = true,
+        .foresee = backup_foresee,
+        .apply = first_backup_apply,
 };

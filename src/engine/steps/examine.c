@@ -15,7 +15,9 @@
 #include "engine/hosts.h"
 #include "engine/last-login.h"
 #include "engine/member-stop.h"
+#include "engine/notes.h"
 #include "engine/other-job.h"
+#include "engine/processes/ask.h"
 #include "engine/recover/left-out.h"
 #include "engine/roster-file.h"
 
@@ -302,8 +304,7 @@ int examine_run(Work *w, char **reterr) {
         return 0;
 }
 
-int examine_apply(void *world, char **reterr) {
-        Work *w = world;
+int examine_and_announce(Work *w, char **reterr) {
         int r;
 
         r = examine_run(w, reterr);
@@ -317,8 +318,23 @@ int examine_apply(void *world, char **reterr) {
         last_login_warn(w);
         member_announce_dependents(w);
         left_out_announce(w);
-        if (!w->transaction)
-                return 0;
+        return 0;
+}
+
+int examine_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = examine_and_announce(w, reterr);
+        if (r < 0 || w->needless || !w->transaction)
+                return r;
+
+        /* A job with the installer has asked before that. */
+        if (!w->request->kind->rehearses && !NOTES(w, engine_notes).deephaven_before) {
+                r = processes_note_roster(w, reterr);
+                if (r < 0)
+                        return r;
+        }
 
         if (w->roster.examined && !has_flag(w, EXAMINE_MENDS | EXAMINE_NO_KEY)) {
                 r = data_remember(w, reterr);

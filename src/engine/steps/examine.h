@@ -44,7 +44,10 @@ typedef struct Examination {
 /* Runs the plan's examination. The roster must be empty. */
 int examine_run(Work *w, char **reterr) _must_check_;
 
-/* The step: runs the examination, and saves the roster. */
+/* The same, and warns of what the job will do. */
+int examine_and_announce(Work *w, char **reterr) _must_check_;
+
+/* The step: does that, notes the baseline, and saves the roster. */
 int examine_apply(void *world, char **reterr) _must_check_;
 
 /* ---- for the stages ---- */

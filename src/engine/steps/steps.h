@@ -5,4 +5,4 @@
 
 #include "txn/step.h"
 
-extern const Step step_backup, step_generate, step_finish, step_unlock;
+extern const Step step_backup, step_first_backup, step_generate, step_finish, step_unlock;

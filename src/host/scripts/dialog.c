@@ -334,6 +334,26 @@ static int attend_script(Dialog *d) {
         }
 }
 
+/* A daemon that the program has started may still have the pipe as its output, and would die of SIGPIPE without a
+ * reader. The child discards that output, and exits with the last writer. */
+static void keep_reading(Dialog *d) {
+        char data[4096];
+        sigset_t none;
+
+        if (copy_output(d, d->output) == 0 || fork() != 0)
+                return;
+
+        sigemptyset(&none);
+        (void) sigprocmask(SIG_SETMASK, &none, NULL);
+        (void) fcntl(d->output, F_SETFL, 0);
+        (void) prctl(PR_SET_NAME, "dhetcd-discard");
+        closep(&d->keyboard);
+        closep(&d->terminal);
+        while (read(d->output, data, sizeof(data)) > 0)
+                ;
+        _exit(EXIT_SUCCESS);
+}
+
 static int run_dialog(char *const *argv, char *const *answers, bool traced, const char *write_log) {
         _cleanup_(dialog_done) Dialog d = {
                 .answers = answers,
@@ -356,7 +376,11 @@ static int run_dialog(char *const *argv, char *const *answers, bool traced, cons
         if (r < 0)
                 return r;
 
-        return mirror_end(attend_script(&d));
+        int status = attend_script(&d);
+
+        if (!traced)
+                keep_reading(&d);
+        return mirror_end(status);
 }
 
 int dialog_run(char *const *argv, char *const *answers, const char *write_log) {

@@ -56,7 +56,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                 return;
         }
         json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
-                if (!json_is_true(present)) {
+                if (!json_is_true(present) && !view_awaits_installer(e->view, h)) {
                         finding_add(
                                 e, h->address, NULL,
                                 "the vendor's %s does not exist. Run the installer first (step 2 of the vendor's page)",
@@ -116,7 +116,7 @@ void check_root_client(Examiner *e, const ViewHost *h) {
 void check_admin_unset(Examiner *e, const ViewHost *h) {
         Finding *f;
 
-        if (!h->admin_error)
+        if (!h->admin_error || view_awaits_installer(e->view, h))
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", h->admin_error);

@@ -137,7 +137,8 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
         uint64_t free_bytes = bytes_of(reported);
         bool with_data = elsewhere ? h->facts.backup_directory.with_data : h->facts.state_with_data;
         uint64_t db_size = view_db_size(e->view);
-        uint64_t needed = db_size + db_size / 4 + 64 * MIB, reserve = reserve_of(&h->facts, db_size);
+        uint64_t size = e->view->job.before_installer ? 2 * db_size : db_size; /* such a job makes two backups */
+        uint64_t needed = size + db_size / 4 + 64 * MIB, reserve = reserve_of(&h->facts, db_size);
 
         if (!h->this_host || (e->moment == MOMENT_RESTORE && e->view->cluster.source != LIST_OF_QUORUM))
                 return;
@@ -150,13 +151,13 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
                             " MiB. Free some space on its file system; see \"%s\"%s",
                             dir, free_bytes / MIB, needed / MIB, advise(NULL, "df -h %s", dir),
                             with_data ? ROOM_HINT(&h->facts) : "");
-        else if (with_data && has_data(&h->facts) && free_bytes < db_size + reserve)
+        else if (with_data && has_data(&h->facts) && free_bytes < size + reserve)
                 finding_add(e, NULL, NULL,
                             "this host: %s is on the file system of etcd's data, which has %" PRIu64
                             " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
                             " MiB that it needs for its WAL files and for its database to grow. Free some space, or "
                             "remove the folders of old backups and keep fewer (KeepBackups= in dhetcd.conf); %s%s",
-                            dir, free_bytes / MIB, db_size / MIB, reserve / MIB, advise("see", "dhetcd backup --list"),
+                            dir, free_bytes / MIB, size / MIB, reserve / MIB, advise("see", "dhetcd backup --list"),
                             ROOM_HINT(&h->facts));
 }
 

@@ -84,6 +84,9 @@ ClusterCheck check_minor_versions, check_patch_levels, check_version_hazards, ch
 HostCheck check_version_unknown;
 MemberCheck check_version_too_old;
 
+/* deephaven.c */
+HostCheck check_processes_down, check_processes_stopped, check_processes_unknown, check_installation;
+
 /* history.c */
 void check_history_damaged(Examiner *e, const ViewHost *h);
 void check_sides(Examiner *e);

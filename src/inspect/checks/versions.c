@@ -113,7 +113,7 @@ void check_untested_patch_level(Examiner *e) {
 }
 
 void check_version_unknown(Examiner *e, const ViewHost *h) {
-        if (h->survey.etcd.error)
+        if (h->survey.etcd.error && !view_awaits_installer(e->view, h))
                 add_unchecked(e, h->address, "the version of its etcd", h->survey.etcd.error);
 }
 

@@ -9,6 +9,7 @@
 #include "basic/problem.h"
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"
+#include "engine/notes.h"
 #include "engine/retry.h"
 #include "engine/steps/choose-hosts.h"
 #include "inspect/certificate-dates.h"
@@ -107,6 +108,33 @@ static bool is_voting_node(const Work *w, const EtcdMember *m) {
                address_from_url(m->peer_urls[0], address, &port) >= 0 && strv_contains(w->request->nodes, address);
 }
 
+/* The job goes on with its other nodes alone, so that its rollback removes only those. */
+static int drop_present(Work *w, const EtcdMembers *members, char **reterr) {
+        _cleanup_strv_ char **present = NULL;
+        _cleanup_free_ char *list = NULL;
+        int r;
+
+        STRV_FOREACH (node, w->request->named) {
+                const EtcdMember *m = etcd_members_find_address(members, *node);
+
+                if (strv_contains(w->request->nodes, *node) && !(m && is_voting_node(w, m)))
+                        continue;
+                if (strv_append(&present, *node) < 0)
+                        return -ENOMEM;
+        }
+
+        list = strv_join(present, ", ");
+        if (!list)
+                return -ENOMEM;
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "Already in the cluster, and so not added again: %s", list);
+        r = NOTE(w, job_notes, already_members, present, reterr);
+        if (r < 0)
+                return r;
+
+        return work_drop_members(w, reterr);
+}
+
 /* Sets w->needless if every node of the job is a healthy voter already: then nothing is left to do. */
 static int find_present(Work *w, View *v, char **reterr) {
         const EtcdMembers *members = v->cluster.list;
@@ -114,6 +142,8 @@ static int find_present(Work *w, View *v, char **reterr) {
 
         for (size_t i = 0; i < members->n; i++)
                 found += is_voting_node(w, members->items + i);
+        if (found > 0 && found < strv_length(w->request->nodes) && w->request->adds_rest)
+                return drop_present(w, members, reterr);
         if (found < strv_length(w->request->nodes))
                 return 0;
 

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 kind_traits += files('traits.c')
 kind_sources += files(
+  'examine.c',
   'plan.c',
+  'put-back.c',
 )

@@ -118,13 +118,6 @@ static int try_login(const Login *l, char **reterr) {
         return fail(reterr, r, "the installer's ssh to %s could not be checked: %s", l->host, error_text(why, r));
 }
 
-static bool is_this_host(const CnfNode *node) {
-        STRV_FOREACH (address, node->addresses)
-                if (address_is_local(*address) > 0)
-                        return true;
-        return false;
-}
-
 int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, char **reterr) {
         _cleanup_free_ char *of_this_host = NULL, *failures = NULL;
         bool names_user = installer_setting(i, "DH_SSH_USER");
@@ -151,7 +144,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, char
                 if (r >= 0)
                         continue;
 
-                if (is_this_host(node)) {
+                if (cnf_node_is_this_host(node)) {
                         free(of_this_host);
                         of_this_host = TAKE_PTR(why);
                         continue;

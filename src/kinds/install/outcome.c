@@ -6,56 +6,10 @@
 #include "basic/problem.h"
 #include "engine/cnf-status.h"
 #include "engine/hosts.h"
+#include "inspect/installation.h"
 #include "installer-ssh.h"
 
-#define DH_LATEST "/usr/illumon/latest"
-
-/* ---- a complete run ---- */
-
-static bool has_all_etcd_nodes_of(const CnfNodes *nodes, const CnfNodes *other) {
-        for (const CnfNode *node = other->items; node < other->items + other->n; node++) {
-                const CnfNode *found;
-
-                if (!node->etcd || !node->addresses)
-                        continue;
-
-                found = cnf_nodes_find(nodes, node->addresses[0]);
-                if (!found || !found->etcd)
-                        return false;
-        }
-        return true;
-}
-
-static bool has_this_host(const CnfNodes *nodes) {
-        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
-                STRV_FOREACH (address, node->addresses)
-                        if (address_is_local(*address) > 0)
-                                return true;
-        return false;
-}
-
-/* A complete run leaves its cluster.cnf on every node. Returns true only if this host is known to have another. */
-static bool installed_cnf_is_stale(const CnfNodes *nodes) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-        _cleanup_(cnf_nodes_freep) CnfNodes *installed = NULL;
-
-        if (!has_this_host(nodes) || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 ||
-            cluster_cnf_nodes(cnf, &cnf_system_resolver, &installed) < 0)
-                return false;
-        return !has_all_etcd_nodes_of(installed, nodes) || !has_all_etcd_nodes_of(nodes, installed);
-}
-
 /* ---- a run up to the check of etcd ---- */
-
-bool host_has_deephaven(const HostFacts *facts) {
-        const char *script;
-        json_t *present;
-
-        json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
-                if (!json_is_true(present))
-                        return false;
-        return true;
-}
 
 /* Returns 1 if the node has Deephaven, and 0 if not. A node that has no dhetcd yet is asked as the installer would. */
 static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, char **reterr) {
@@ -92,7 +46,7 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
                 if (!node->etcd || !label)
                         continue;
                 if (status && node->addresses && !strv_contains(status->others, label) &&
-                    !strv_contains(w->request->nodes, label))
+                    !strv_contains(w->request->named, label))
                         continue;
 
                 r = node_has_deephaven(w, i, node, &why);
@@ -112,18 +66,14 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
 
 /* Compares the installer's cluster.cnf with the member list. Fails on a host that cannot ask etcd. */
 static int read_cnf_status(Work *w, const Installer *i, CnfStatus *ret) {
-        _cleanup_free_ char *path = format("%s/" CNF_FILE, i->dir);
         _cleanup_strv_ char **members = NULL;
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         r = member_addresses(w, &members);
         if (r < 0)
                 return r;
 
-        return cnf_status_read(w, path, members, ret);
+        return cnf_status_of(w, i->cnf, members, ret);
 }
 
 /* The installer's check of etcd cannot pass while the etcd nodes of cluster.cnf are not the members. */

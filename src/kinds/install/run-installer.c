@@ -4,7 +4,6 @@
  * ended. It also has a terminal, as when an operator runs it, since sudo may require one. */
 
 #include <signal.h>
-#include <sys/signalfd.h>
 #include <systemd/sd-bus.h>
 #include <systemd/sd-event.h>
 #include <systemd/sd-login.h>
@@ -17,6 +16,7 @@
 #include "run-installer.h"
 #include "systemd/unit-failure.h"
 #include "systemd/unit-io.h"
+#include "systemd/unit-leftovers.h"
 #include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 
@@ -123,7 +123,7 @@ static bool read_some(Stream *s) {
         return n > 0 || (n < 0 && errno == EINTR);
 }
 
-/* All processes of the unit have exited: what can be read now is the rest. */
+/* The unit has been stopped: what can be read now is the rest. */
 static void read_rest(Stream *s) {
         while (s->fd >= 0 && read_some(s))
                 ;
@@ -139,16 +139,10 @@ static int on_output(sd_event_source *source, int fd, uint32_t events, void *use
 
 /* ---- canceling ---- */
 
-bool program_is_canceled(const Work *w) {
-        struct signalfd_siginfo si;
-
-        return read(w->stop_fd, &si, sizeof(si)) == (ssize_t) sizeof(si) && si.ssi_code != SI_TIMER;
-}
-
 static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *userdata) {
         Run *r = userdata;
 
-        if (!program_is_canceled(r->w))
+        if (!work_is_stopped(r->w))
                 return 0;
         r->canceled = true;
         (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
@@ -181,6 +175,8 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
                 .more_argv = p->argv,
                 .start_timeout = r->timeout,
                 .stop_timeout = STOP_USEC,
+                .may_fail = true,
+                .remains = true,
                 .user = p->installer->user,
                 .working_directory = p->installer->dir,
                 /* With TERM=dumb, tput(1) and clear(1) fail. */
@@ -223,15 +219,26 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
         return run_installer_unit(r, p, ret_result, reterr);
 }
 
-static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, const char *why,
-                                     char **reterr) {
+static int explain_stop(const Run *r, const Program *p, char **reterr) {
+        const char *cause = work_stop_cause(r->w);
+
+        if (cause)
+                return fail(reterr, -ECANCELED, "\"%s\" was stopped, and its changes so far are kept: %s", p->argv[0],
+                            cause);
+        return fail(reterr, -ECANCELED, "\"%s\" was canceled; its changes so far are kept", p->argv[0]);
+}
+
+static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, char **reterr) {
         bool by_signal = streq(state->result, "signal") || streq(state->result, "core-dump");
         const char *killed = unit_kill_cause(state->result, state->exec_main_status == SIGKILL);
 
         if (r->canceled)
-                return fail(reterr, -ECANCELED, "\"%s\" was canceled; its changes so far are kept", p->argv[0]);
-        if (why && unit_failed_in_setup(state))
-                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why);
+                return explain_stop(r, p, reterr);
+        if (unit_failed_in_setup(state)) {
+                _cleanup_free_ char *why = unit_failure_text(r->unit, state);
+
+                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], error_text(why, -ENOMEM));
+        }
         if (streq(state->result, "timeout"))
                 return fail(reterr, -ETIME, "\"%s\" timed out after %llu s, and was stopped", p->argv[0],
                             (unsigned long long) (r->timeout / USEC_PER_SEC));
@@ -241,11 +248,58 @@ static int explain_installer_failure(const Run *r, const Program *p, const UnitS
                     state->exec_main_status);
 }
 
+static int read_end(const Run *r, UnitState *ret, char **reterr) {
+        int k;
+
+        k = unit_read_state(r->bus, r->unit, ret, reterr);
+        if (k < 0)
+                return k;
+
+        return unit_state_heed_failure(ret);
+}
+
+/* The installer may start Deephaven's processes itself. They outlive a program that has exited, whatever its status. */
+static void release_leftovers(const Run *r) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *why = NULL;
+        int k;
+
+        if (r->is_check || r->canceled || read_end(r, &state, NULL) < 0 || state.exec_main_code != CLD_EXITED)
+                return;
+
+        k = unit_release_leftovers(r->bus, r->unit, &why);
+        if (k < 0)
+                work_event(r->w, EVENT_CALL_FAILED, LOG_WARNING, NULL,
+                           "Processes that the installer has started may be stopped with its unit: %s",
+                           error_text(why, k));
+}
+
+/* `job` is the result of systemd's job for the unit. */
+static int judge_program(const Run *r, const Program *p, int job, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        int k;
+
+        k = read_end(r, &state, reterr);
+        if (k < 0)
+                return k;
+
+        if (!r->canceled && !unit_failed_in_setup(&state) &&
+            (streq(state.result, "success") || streq(state.result, "exit-code")))
+                r->end->status = state.exec_main_status;
+        if (job < 0 || !streq(state.result, "success"))
+                return explain_installer_failure(r, p, &state, reterr);
+
+        /* A request to cancel came too late for this program, and its signal was consumed. It is raised again for the
+         * next step. */
+        if (r->canceled)
+                (void) kill(getpid(), SIGTERM);
+        return 0;
+}
+
 int program_run(Work *w, const Program *p, ProgramEnd *ret, char **reterr) {
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_free_ char *unit = unit_name(w, p->name), *result = NULL, *why = NULL;
-        _cleanup_(unit_state_done) UnitState state = {};
         uint64_t now = now_boot();
         _cleanup_(run_done) Run run = { .w = w,
                                         .unit = unit,
@@ -266,22 +320,15 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, char **reterr) {
                               program_ssh_agent(w, p->installer) ? ", with the caller's ssh agent" : "");
         r = start_installer_unit(&run, p, event, &result, &why);
         run.canceled = run.canceled || r == -ECANCELED; /* an operator has run "systemctl stop" */
-        if (run.canceled || r == -ETIMEDOUT)            /* the unit is still running */
-                (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
+        if (r >= 0)
+                release_leftovers(&run);
+
+        (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
         if (!result)
                 return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], error_text(why, r));
         read_rest(&run.pipe);
 
-        k = unit_read_state(bus, unit, &state, reterr);
-        if (k >= 0 && !run.canceled && !unit_failed_in_setup(&state) &&
-            (streq(state.result, "success") || streq(state.result, "exit-code")))
-                ret->status = state.exec_main_status;
-        if (k >= 0 && (r < 0 || !streq(state.result, "success")))
-                k = explain_installer_failure(&run, p, &state, why, reterr);
-        /* A request to cancel came too late for this program, and its signal was consumed. It is raised again for the
-         * next step. */
-        if (run.canceled && k >= 0)
-                (void) kill(getpid(), SIGTERM);
+        k = judge_program(&run, p, r, reterr);
         (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL, NULL, "s",
                                   unit);
         return k;

@@ -5,7 +5,8 @@
 #include "engine/work.h"
 
 /* One program of the installer, as the owner of its folder. Nobody here knows what it does: it changes this host and
- * others, by ssh and sudo, and so runs in no sandbox. It ends with its worker. */
+ * others, by ssh and sudo, and so runs in no sandbox. It ends with its worker, and with all that it has started,
+ * unless it exits by itself. The end of the job's window is for the nodes, and cuts no program short. */
 typedef struct Program {
         const char *name; /* of its unit: one of those below, or NULL for a check, whose output is not logged */
         const Installer *installer;
@@ -36,9 +37,6 @@ void program_log_end(Work *w, const char *program, const ProgramEnd *end);
 
 /* Returns the socket of the caller's ssh agent, if the job has one and the caller owns the folder; else NULL. */
 const char *program_ssh_agent(const Work *w, const Installer *i);
-
-/* Whether somebody wants the job to end. The end of its window is for the nodes, and cuts no installer short. */
-bool program_is_canceled(const Work *w);
 
 /* Ends what a worker that has died has left running. */
 int program_stop_all(Work *w, char **reterr) _must_check_;

@@ -63,28 +63,6 @@ static int choose_port(Work *w, View *v, char **reterr) {
         return preflight_survey_again(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
 }
 
-static bool awaits_installer(const Work *w, const ViewHost *h) {
-        return h && install_is_requested(w) && h->role == ROLE_JOINING && host_facts_known(&h->facts) &&
-               !host_has_deephaven(&h->facts);
-}
-
-/* The installer brings the vendor's scripts, the accounts and etcd to a node that lacks them. */
-static void drop_what_installer_mends(const Work *w, const View *v, Findings *findings) {
-        static const char *const ids[] = { "host-unfit", "admin-user-unset", "not-checked", NULL };
-
-        for (Finding **at = &findings->first; *at;) {
-                Finding *f = *at;
-
-                if (!awaits_installer(w, view_host(v, f->host)) || !strv_contains((char *const *) ids, f->check->id)) {
-                        at = &f->next;
-                        continue;
-                }
-
-                *at = TAKE_PTR(f->next);
-                findings_done(&(Findings){ .first = f });
-        }
-}
-
 static int collect_problems(Work *w, Examined *x, char **reterr) {
         View *v = &x->view;
         _cleanup_(findings_done) Findings findings = {};
@@ -107,10 +85,9 @@ static int collect_problems(Work *w, Examined *x, char **reterr) {
                 return r;
 
         FOREACH_VIEW_HOST (h, v)
-                if (awaits_installer(w, h))
+                if (view_awaits_installer(v, h))
                         w->needless = AWAITS_INSTALLER;
 
-        drop_what_installer_mends(w, v, &findings);
         w->roster.baseline = TAKE_PTR(findings.baseline);
         return problems_add_findings(w, v, &findings, MOMENT_PREFLIGHT, reterr);
 }
@@ -135,21 +112,34 @@ static int end_before_installer(Work *w, char **reterr) {
                 return r;
 
         return note_summary(w, reterr,
-                            "the installer and the cluster have passed their checks. The addition itself was not "
-                            "tried, because " AWAITS_INSTALLER);
+                            "a partial rehearsal: the installer and the cluster have passed their checks. The "
+                            "addition itself was not tried, because " AWAITS_INSTALLER);
+}
+
+/* With the installer, these are the checks of the first step of "grow". */
+static int examine_all(Work *w, char **reterr) {
+        int r;
+
+        if (!install_is_requested(w))
+                return examine_apply(w, reterr);
+
+        r = install_examine(w, reterr);
+        if (r < 0)
+                return r;
+
+        w->before_installer = true;
+        r = examine_apply(w, reterr);
+        if (r < 0)
+                return r;
+
+        return install_examine_cluster(w, reterr);
 }
 
 static int preflight_apply(void *world, char **reterr) {
         Work *w = world;
         int r;
 
-        if (install_is_requested(w)) {
-                r = install_examine(w, reterr);
-                if (r < 0)
-                        return end_trial(w, TRIAL_PREFLIGHT, r, reterr);
-        }
-
-        r = end_trial(w, TRIAL_PREFLIGHT, examine_apply(w, reterr), reterr);
+        r = end_trial(w, TRIAL_PREFLIGHT, examine_all(w, reterr), reterr);
         if (r < 0)
                 return r;
 

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request-paths.h"
+
+#include "basic/string-util.h"
+#include "cli/cli.h"
+
+/* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
+int request_path(const char *name, const char *path) {
+        _cleanup_free_ char *real = realpath(path, NULL);
+
+        if (!real && (errno != EACCES || *path != '/' || !streq(name, "installer-dir"))) {
+                fprintf(stderr, "dhetcd: %s: %s\n", path, strerror(errno));
+                return EXIT_FAILED;
+        }
+        request_set(name, json_string(real ?: path));
+        return EXIT_DONE;
+}
+
+/* The worker passes the agent on only if the caller owns the folder. */
+int request_installer(const JobKind *kind) {
+        const char *agent = getenv("SSH_AUTH_SOCK");
+        _cleanup_free_ char *socket = agent ? realpath(agent, NULL) : NULL;
+
+        if (!args.installer_dir && !job_find_option(kind, "installer-dir")->required)
+                return EXIT_DONE;
+        if (!args.installer_dir) {
+                fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
+                return EXIT_USAGE;
+        }
+        if (args.host) {
+                fprintf(stderr, "dhetcd: --installer-dir= names a folder of this host, and excludes --host\n");
+                return EXIT_USAGE;
+        }
+
+        if (socket)
+                request_set("ssh-agent", json_string(socket));
+        return request_path("installer-dir", args.installer_dir);
+}

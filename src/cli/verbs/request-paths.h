@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Puts the files and folders that a verb names into its request. These return an exit code; a failure has been said. */
+
+#include "protocol/job-kind.h"
+
+/* What the daemon is to open: an absolute path without symlinks. */
+int request_path(const char *name, const char *path);
+
+/* The installer's folder, and the caller's ssh agent, for a kind that takes them. */
+int request_installer(const JobKind *kind);

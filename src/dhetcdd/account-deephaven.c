@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "account-deephaven.h"
+
+#include "basic/names.h"
+#include "basic/string-util.h"
+
+char *job_describe_missing(const DeephavenNote *note) {
+        const ProcessNote *first = NULL;
+        size_t n = 0;
+
+        if (!note || note->n_missing == 0)
+                return NULL;
+
+        FOREACH_ITEM (process, note, missing)
+                if (!process->unknown && n++ == 0)
+                        first = process;
+
+        if (!first)
+                return strdup("Deephaven may not be running");
+        if (n == 1)
+                return format("Deephaven: %s not running", SHORT(first->name ?: "a process"));
+        return format("Deephaven: %zu processes not running", n);
+}
+
+/* Without monit's word, an installer that has stopped short is reason enough to look. */
+static bool may_be_left_stopped(const JobView *view) {
+        return view->unfinished_installation && view->deephaven->n_missing == 0 &&
+               streq(view->deephaven->state, DEEPHAVEN_UNKNOWN);
+}
+
+int account_add_missing(JobView *view) {
+        const DeephavenNote *note = view->deephaven;
+        int r = 0;
+
+        if (!note)
+                return 0;
+        if (may_be_left_stopped(view))
+                return job_view_add_line(view, "Deephaven",
+                                         "the installer may have stopped it, and monit did not tell. On each node, "
+                                         "see: " DH_MONIT " summary");
+
+        FOREACH_ITEM (process, note, missing)
+                RET_GATHER(r, job_view_add_line(view, process->unknown ? "May be down" : "Not running",
+                                                "%s on %s (%s). There, run: %s", process->name ?: "?", process->host,
+                                                process->status ?: "?", process->command ?: DH_MONIT " summary"));
+        if (note->not_started)
+                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The job has started none, because %s.",
+                                                note->not_started));
+        return r;
+}
+
+static int add_running(JobView *view) {
+        const DeephavenNote *note = view->deephaven;
+        bool one = note->running == 1;
+
+        if (note->n_missing > 0 || may_be_left_stopped(view))
+                return 0;
+        if (streq(note->state, DEEPHAVEN_UNKNOWN))
+                return job_view_add_line(view, "Deephaven", "whether its processes run is unknown without monit");
+        if (note->running == 0)
+                return job_view_add_line(view, "Deephaven", "none of its processes ran on the job's hosts before");
+
+        return job_view_add_line(view, "Deephaven", "its %s on the job's hosts %s as before (%u)",
+                                 one ? "process" : "processes", one ? "runs" : "run", note->running);
+}
+
+static int add_started(JobView *view) {
+        _cleanup_free_ char *list = process_notes_to_string(view->deephaven->started, view->deephaven->n_started);
+
+        if (!list)
+                return 0;
+        return job_view_add_line(view, "Started again", "%s", list);
+}
+
+/* Where no host has dh_monit, the line on Deephaven has said so. */
+static int add_unchecked_hosts(JobView *view) {
+        const DeephavenNote *note = view->deephaven;
+        int r = 0;
+
+        FOREACH_ITEM (host, note, unchecked) {
+                if (host->command)
+                        RET_GATHER(r, job_view_add_line(view, "Not checked", "the processes on %s (%s). There, see: %s",
+                                                        host->host, host->status ?: "?", host->command));
+                else if (!streq(note->state, DEEPHAVEN_UNKNOWN))
+                        RET_GATHER(r, job_view_add_line(view, "Not checked", "the processes on %s (%s)", host->host,
+                                                        host->status ?: "?"));
+        }
+        return r;
+}
+
+static int add_installation(JobView *view) {
+        const UnfinishedInstallation *unfinished = view->unfinished_installation;
+        _cleanup_free_ char *where = unfinished->host ? format("on %s: ", unfinished->host) : strdup("");
+        int r;
+
+        if (!where)
+                return -ENOMEM;
+
+        r = job_view_add_line(view, "Installation", "unfinished: %s", unfinished->text);
+        RET_GATHER(r, job_view_add_line(view, "To finish it", "%s%s", where, unfinished->finish));
+        if (unfinished->give_up)
+                RET_GATHER(r, job_view_add_line(view, "To give it up", "%s%s", where, unfinished->give_up));
+        if (view->first_backup)
+                RET_GATHER(r, job_view_add_line(view, "Backup", "%s has etcd's data from before the installer",
+                                                view->first_backup));
+        return r;
+}
+
+int account_add_deephaven(JobView *view) {
+        int r = 0;
+
+        if (view->deephaven) {
+                RET_GATHER(r, add_running(view));
+                RET_GATHER(r, add_started(view));
+                RET_GATHER(r, add_unchecked_hosts(view));
+        }
+        if (view->unfinished_installation)
+                RET_GATHER(r, add_installation(view));
+        return r;
+}

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "ask.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "basic/threads.h"
+#include "engine/notes.h"
+#include "inspect/gather.h"
+
+typedef struct ProcessCall {
+        ProcessHosts *hosts;
+        size_t index;
+        int result;
+} ProcessCall;
+
+void process_hosts_done(ProcessHosts *hosts) {
+        for (size_t i = 0; i < hosts->n; i++) {
+                host_client_free(hosts->items[i].own_client);
+                deephaven_facts_done(hosts->facts + i);
+        }
+        pool_free(hosts->pool);
+        *hosts = (ProcessHosts){};
+}
+
+static int open_process_host(Work *w, ProcessHost *host) {
+        const Host *known = work_find_host(w, host->address);
+        SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        if (known) {
+                host->client = known->client;
+                return 0;
+        }
+
+        r = host_client_new(host->address, address_is_local(host->address) > 0, &ssh, w->cancel_fd, &host->own_client);
+        if (r < 0)
+                return r;
+
+        host->client = host->own_client;
+        return 0;
+}
+
+int process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret) {
+        size_t n = strv_length(addresses);
+
+        assert(ret && ret->n == 0);
+
+        ret->work = w;
+        ret->items = pool_calloc(&ret->pool, n, sizeof(ProcessHost));
+        ret->facts = pool_calloc(&ret->pool, n, sizeof(DeephavenFacts));
+        if (!ret->items || !ret->facts)
+                return -ENOMEM;
+
+        for (ret->n = 0; ret->n < n; ret->n++) {
+                const char *address = pool_strdup(&ret->pool, addresses[ret->n]);
+                int r;
+
+                if (!address)
+                        return -ENOMEM;
+
+                ret->items[ret->n] = (ProcessHost){ .address = address, .wanted = true };
+                ret->facts[ret->n] = (DeephavenFacts){ .host = address, .silent = true, .error = "it was not asked" };
+                r = open_process_host(w, ret->items + ret->n);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int call_wanted_hosts(ProcessHosts *hosts, void (*function)(void *call)) {
+        _cleanup_free_ ProcessCall *calls = calloc(hosts->n + 1, sizeof(ProcessCall));
+        size_t n = 0;
+
+        if (!calls)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < hosts->n; i++)
+                if (hosts->items[i].wanted)
+                        calls[n++] = (ProcessCall){ .hosts = hosts, .index = i };
+        run_in_parallel(function, calls, n, sizeof(ProcessCall));
+
+        for (size_t i = 0; i < n; i++)
+                if (calls[i].result < 0)
+                        return calls[i].result;
+        return 0;
+}
+
+static void ask_for_processes(void *item) {
+        ProcessCall *call = item;
+        const ProcessHost *host = call->hosts->items + call->index;
+
+        call->result = inspect_deephaven_of(host->client, host->address, call->hosts->facts + call->index);
+}
+
+int process_hosts_ask(ProcessHosts *hosts) {
+        return call_wanted_hosts(hosts, ask_for_processes);
+}
+
+static void start_on_host(void *item) {
+        const ProcessCall *call = item;
+        const ProcessHost *host = call->hosts->items + call->index;
+        Work *w = call->hosts->work;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = host_start_processes(host->client, w->job, &host->start, &why);
+        if (r < 0)
+                work_event(w, EVENT_CALL_FAILED, LOG_WARNING, work_find_host(w, host->address), "%s",
+                           error_text(why, r));
+}
+
+int process_hosts_start(ProcessHosts *hosts) {
+        return call_wanted_hosts(hosts, start_on_host);
+}
+
+/* ---- before the job ---- */
+
+int processes_note_before(Work *w, char *const *addresses, char *const *outside, char **reterr) {
+        _cleanup_(process_hosts_done) ProcessHosts hosts = {};
+        DeephavenFacts *all;
+        size_t n;
+        int r;
+
+        r = process_hosts_open(w, addresses, &hosts);
+        if (r < 0)
+                return r;
+
+        r = process_hosts_ask(&hosts);
+        if (r < 0)
+                return r;
+
+        all = pool_calloc(&hosts.pool, hosts.n + strv_length(outside), sizeof(DeephavenFacts));
+        if (!all)
+                return -ENOMEM;
+
+        for (n = 0; n < hosts.n; n++)
+                all[n] = hosts.facts[n];
+        STRV_FOREACH (host, outside)
+                all[n++] = (DeephavenFacts){
+                        .host = *host, .silent = true, .outside = true, .error = "it is not a host of the job"
+                };
+
+        return NOTE_LIST(w, engine_notes, deephaven_before, all, n, reterr);
+}
+
+int processes_note_roster(Work *w, char **reterr) {
+        _cleanup_strv_ char **addresses = NULL;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                if (!h->this_host && !host_facts_known(&h->facts))
+                        continue;
+                if (!strv_contains(addresses, h->address) && strv_append(&addresses, h->address) < 0)
+                        return -ENOMEM;
+        }
+
+        return processes_note_before(w, addresses, /* outside= */ NULL, reterr);
+}

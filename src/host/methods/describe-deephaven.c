@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* DescribeDeephaven: the installed version, and the processes as monit and the kernel know them. */
+
+#include <fcntl.h>
+#include <glob.h>
+#include <signal.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "deephaven/monit-output.h"
+#include "disk/installer-run.h"
+#include "host/monit.h"
+
+#define STAT_SIZE_MAX 4096U
+#define START_TIME_FIELD 22U /* of /proc/PID/stat */
+
+/* Returns when the last file changed that tells a client of the members, in CLOCK_REALTIME; 0 if there is none. Which
+ * folder a process reads is not documented, so all folders count. */
+static uint64_t clients_changed_at(void) {
+        _cleanup_(globfree) glob_t found = {};
+        uint64_t newest = 0;
+
+        (void) glob(DH_CLIENT_DIR "/*/{endpoints,cacert,cacert.pem}", GLOB_BRACE | GLOB_NOSORT, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+                struct stat st;
+                uint64_t changed;
+
+                if (stat(found.gl_pathv[i], &st) < 0)
+                        continue;
+
+                changed = (uint64_t) st.st_ctim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_ctim.tv_nsec / 1000;
+                if (changed > newest)
+                        newest = changed;
+        }
+        return newest;
+}
+
+/* Returns when a process began, in CLOCK_REALTIME; 0 if that is unknown. */
+static uint64_t process_began_at(unsigned pid) {
+        _cleanup_free_ char *path = format("/proc/%u/stat", pid);
+        _cleanup_close_ int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -EBADF;
+        char text[STAT_SIZE_MAX] = "";
+        const char *field;
+        uint64_t ticks;
+
+        if (fd < 0 || read(fd, text, sizeof(text) - 1) < 0)
+                return 0;
+
+        field = strrchr(text, ')'); /* the end of the second field, which may have spaces */
+        for (unsigned number = 2; field && number < START_TIME_FIELD; number++)
+                field = strchr(field + 1, ' ');
+        if (!field)
+                return 0;
+
+        ticks = strtoull(field, NULL, 10);
+        return now_real() - now_boot() + ticks * USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK);
+}
+
+/* monit reports its last cycle, which may be minutes old. */
+static void ask_kernel(DeephavenFacts *facts) {
+        uint64_t changed = clients_changed_at();
+
+        FOREACH_ITEM (process, facts, processes) {
+                uint64_t began;
+
+                if (!process->running || process->pid == 0)
+                        continue;
+
+                if (kill((pid_t) process->pid, 0) < 0 && errno == ESRCH) {
+                        process->running = false;
+                        process->status = "Does not exist";
+                        continue;
+                }
+
+                began = process_began_at(process->pid);
+                process->dated = began > 0;
+                process->outdated = began > 0 && began < changed;
+        }
+}
+
+/* Only the status has the process IDs. The summary is the vendor's own check, so every dh_monit has that. */
+static int list_processes(const Call *c, DeephavenFacts *facts, char **reterr) {
+        static const char *const verbs[] = { "status", "summary" };
+        _cleanup_(admin_user_done) AdminUser admin = {};
+        int r;
+
+        r = monit_find_admin(c, &admin, reterr);
+        if (r < 0)
+                return r;
+
+        facts->admin = pool_strdup(&facts->pool, admin.name);
+        for (size_t i = 0; i < ELEMENTSOF(verbs) && !facts->answered; i++) {
+                _cleanup_free_ char *output = NULL;
+
+                r = monit_ask(c, &admin, verbs[i], &output, reterr);
+                if (r < 0)
+                        return r;
+
+                r = monit_output_parse(output, facts);
+                if (r < 0)
+                        return r;
+        }
+        if (!facts->answered)
+                return fail(reterr, -ENODATA, "monit does not answer");
+
+        ask_kernel(facts);
+        return 0;
+}
+
+int describe_deephaven_run(const Call *c, json_t **ret, char **reterr) {
+        _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
+        _cleanup_free_ char *version = realpath(DH_LATEST, NULL), *why = NULL;
+        _cleanup_(installer_run_done) InstallerRun run = {};
+
+        facts.version = pool_text(&facts.pool, version);
+        if (installer_run_find(&run))
+                facts.unfinished_by = run.job;
+
+        if (path_exists(DH_MONIT) != 0) {
+                int r = list_processes(c, &facts, &why);
+
+                if (r < 0)
+                        facts.error = pool_text(&facts.pool, error_text(why, r));
+        }
+
+        *ret = deephaven_facts_write(&facts);
+        return *ret ? 0 : -ENOMEM;
+}

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "monit.h"
+
+#include <assert.h>
+#include <sys/stat.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/names.h"
+#include "deephaven/installer.h"
+#include "deephaven/vendor-scripts.h"
+#include "protocol/deadlines.h"
+#include "systemd/transient-unit.h"
+#include "systemd/unit-failure.h"
+#include "systemd/unit-io.h"
+#include "systemd/unit-leftovers.h"
+
+#define STOP_TIMEOUT (2 * USEC_PER_SEC) /* from SIGTERM to SIGKILL */
+#define GRACE (5 * USEC_PER_SEC)        /* how much longer than the unit's own timeouts dhetcd waits */
+
+int monit_find_admin(const Call *c, AdminUser *ret, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = admin_user_read(c->bus, /* known= */ NULL, ret, reterr);
+        if (r < 0)
+                return r;
+
+        r = installer_check_path(DH_MONIT, S_IFREG, ret->uid, ret->gid, &why);
+        if (r < 0 && vendor_scripts_check(NULL) < 0)
+                return fail(reterr, r, "dh_monit is not run: %s", error_text(why, r));
+        return 0;
+}
+
+/* systemd may not have unloaded the previous unit yet, so no name is used twice. */
+static char *monit_unit_name(void) {
+        static unsigned count;
+
+        return format("dhetcd-monit-%d-%u.service", (int) getpid(), ++count);
+}
+
+/* Returns the exit status of dh_monit. */
+static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        u.description = "Deephaven's dh_monit";
+        u.type = "oneshot";
+        u.user = admin->name;
+        u.stop_timeout = STOP_TIMEOUT;
+        u.may_fail = true;
+        u.writes_anywhere = true;
+        r = transient_unit_run(c->bus, &u, u.start_timeout + GRACE, NULL, &why);
+        if (r < 0)
+                return fail(reterr, r, "\"dh_monit %s\" failed: %s", u.argv[1], error_text(why, r));
+
+        r = unit_read_state(c->bus, u.name, &state, reterr);
+        if (r < 0)
+                return r;
+
+        r = unit_state_heed_failure(&state);
+        if (r < 0)
+                return r;
+        if (!unit_failed_in_setup(&state) && !streq(state.result, "signal"))
+                return state.exec_main_status;
+
+        why = unit_failure_text(u.name, &state);
+        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.argv[1], error_text(why, -ENOMEM));
+}
+
+int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, char **reterr) {
+        _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
+        _cleanup_free_ char *unit = monit_unit_name();
+        size_t size;
+        int r;
+
+        assert(verb);
+
+        if (!unit)
+                return -ENOMEM;
+
+        r = unit_io_open_output(unit, &output, reterr);
+        if (r < 0)
+                return r;
+
+        const TransientUnit u = {
+                .name = unit,
+                .argv = (const char *const[]){ DH_MONIT, verb, NULL },
+                .start_timeout = MONIT_ASK_TIMEOUT,
+                .output = output.path,
+        };
+        r = run_monit(c, admin, u, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_open_file(output.fd, MONIT_OUTPUT_SIZE_MAX, ret, &size);
+        if (r < 0)
+                return fail_to_read(reterr, r, "the output of dh_monit", MONIT_OUTPUT_SIZE_MAX);
+        return 0;
+}
+
+int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, char **reterr) {
+        _cleanup_free_ char *unit = monit_unit_name();
+        int r;
+
+        assert(verb);
+
+        if (!unit)
+                return -ENOMEM;
+
+        const TransientUnit u = {
+                .name = unit,
+                .argv = (const char *const[]){ DH_MONIT, verb, name, NULL },
+                .start_timeout = PROCESSES_TIMEOUT,
+                .remains = true,
+                .log.job = c->job,
+        };
+        r = run_monit(c, admin, u, reterr);
+        if (r > 0)
+                r = fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed (exit status %d)", verb, r);
+
+        RET_GATHER(r, unit_release_leftovers(c->bus, unit, r < 0 ? NULL : reterr));
+        (void) (unit_run_verb(c->bus, "StopUnit", unit, STOP_TIMEOUT + GRACE, NULL) < 0);
+        return r;
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Runs the vendor's dh_monit as DH_ADMIN_USER, in a transient unit. That account's own commands have no sandbox either,
+ * and the script may use sudo. */
+
+#include "method.h"
+
+#define MONIT_OUTPUT_SIZE_MAX ((size_t) 256 * 1024)
+
+/* Reads DH_ADMIN_USER. Fails if another account than that one or root could change dh_monit. */
+int monit_find_admin(const Call *c, AdminUser *ret, char **reterr) _must_check_;
+
+/* Runs "dh_monit VERB", and returns its output whatever its exit status is. Caller frees. */
+int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, char **reterr) _must_check_;
+
+/* Runs "dh_monit VERB [NAME]", whose output goes to the journal. The processes that it starts outlive it. */
+int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, char **reterr) _must_check_;

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "installation.h"
+
+#include <assert.h>
+
+#include "basic/problem.h"
+
+static bool has_all_etcd_nodes_of(const CnfNodes *nodes, const CnfNodes *other) {
+        for (const CnfNode *node = other->items; node < other->items + other->n; node++) {
+                const CnfNode *found;
+
+                if (!node->etcd || !node->addresses)
+                        continue;
+
+                found = cnf_nodes_find(nodes, node->addresses[0]);
+                if (!found || !found->etcd)
+                        return false;
+        }
+        return true;
+}
+
+static bool has_this_host(const CnfNodes *nodes) {
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
+                if (cnf_node_is_this_host(node))
+                        return true;
+        return false;
+}
+
+bool installed_cnf_is_stale(const CnfNodes *nodes) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *installed = NULL;
+
+        if (!has_this_host(nodes) || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 ||
+            cluster_cnf_nodes(cnf, &cnf_system_resolver, &installed) < 0)
+                return false;
+        return !has_all_etcd_nodes_of(installed, nodes) || !has_all_etcd_nodes_of(nodes, installed);
+}
+
+/* A person's run leaves no record. But the jar has generated a cluster.cnf that was never installed. */
+static bool was_begun_by_hand(const char *dir) {
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, dir);
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+
+        if (!path || !is_newer_than_installation(path) || cluster_cnf_read(path, &cnf, NULL) < 0)
+                return false;
+        if (cluster_cnf_generated_check(cnf) <= 0 || cluster_cnf_nodes(cnf, &cnf_system_resolver, &nodes) < 0)
+                return false;
+        return installed_cnf_is_stale(nodes);
+}
+
+bool installation_is_unfinished(InstallerRun *ret) {
+        assert(ret);
+
+        if (installer_run_find(ret))
+                return true;
+
+        installer_run_done(ret);
+        ret->dir = pool_take(&ret->pool, find_installer_dir());
+        return ret->dir && was_begun_by_hand(ret->dir);
+}
+
+/* Lists the etcd nodes of the installer's cluster.cnf that are not members. Without the file, the job's nodes count. */
+static int list_newcomers(const InstallerRun *run, const InspectedHosts *hosts, char *const *members, char ***ret) {
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, run->dir);
+        _cleanup_(cnf_status_done) CnfStatus cnf = {};
+
+        if (!path)
+                return -ENOMEM;
+
+        if (hosts && inspect_cnf(hosts, path, members, /* was_removed= */ NULL, NULL, &cnf) >= 0) {
+                *ret = TAKE_PTR(cnf.others);
+                return 0;
+        }
+
+        STRV_FOREACH (node, run->nodes)
+                if (!strv_contains(members, *node) && strv_append(ret, *node) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+static char *describe_run(const InstallerRun *run, Pool **pool) {
+        if (run->job)
+                return pool_format(pool, "the installer of job %s has not run to its end", run->job);
+        return pool_format(pool, "the " CNF_FILE " in %s was generated, but has not been installed", SHORT(run->dir));
+}
+
+static char *command_to_grow(const char *dir, char *const *nodes, Pool **pool) {
+        _cleanup_free_ char *words = strv_join(nodes, " ");
+
+        return words ? pool_format(pool, "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(dir), words) : NULL;
+}
+
+int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, char *const *members, Pool **pool,
+                          UnfinishedInstallation *ret) {
+        const char *install = pool_format(pool, "dhetcd install --installer-dir=%s", SHELL_QUOTED(run->dir));
+        _cleanup_strv_ char **newcomers = NULL;
+        _cleanup_free_ char *removal = NULL;
+        int r;
+
+        *ret = (UnfinishedInstallation){ .text = describe_run(run, pool), .finish = install };
+        if (!ret->text || !install)
+                return -ENOMEM;
+
+        if (!members) {
+                if (run->nodes) /* "grow" adds only those that are not members yet */
+                        ret->finish = command_to_grow(run->dir, run->nodes, pool);
+                return ret->finish ? 0 : -ENOMEM;
+        }
+
+        r = list_newcomers(run, hosts, members, &newcomers);
+        if (r < 0 || !newcomers)
+                return r;
+
+        removal = cnf_command("remove", run->dir, newcomers);
+        if (!removal)
+                return -ENOMEM;
+
+        ret->finish = command_to_grow(run->dir, run->nodes ?: newcomers, pool);
+        ret->give_up = pool_format(pool, "%s && %s", removal, install);
+        return ret->finish && ret->give_up ? 0 : -ENOMEM;
+}

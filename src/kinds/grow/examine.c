@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
+
+#include "basic/error.h"
+#include "basic/problem.h"
+#include "engine/hosts.h"
+#include "engine/notes.h"
+#include "engine/other-job.h"
+#include "grow.h"
+#include "kinds/add/add.h"
+#include "kinds/install/install.h"
+
+#define EXAMINATIONS_MAX 3U
+
+static void forget_examination(Work *w) {
+        roster_done(&w->roster);
+        w->needless = NULL;
+}
+
+/* Only the installer is left to run, which an unhealthy cluster would fail too. */
+static int examine_members_alone(Work *w, char **reterr) {
+        const char *needless = w->needless;
+        const Plan *own = w->plan;
+        Plan plan = *own;
+        int r;
+
+        forget_examination(w);
+        plan.examination = &(const Examination){ .moment = MOMENT_PREFLIGHT, .detail = DETAIL_ADMIN };
+        w->plan = &plan;
+        r = examine_and_announce(w, reterr);
+        w->plan = own;
+
+        if (!w->transaction) /* a job's preflight finds that again, after the backup */
+                w->needless = needless;
+        return r;
+}
+
+/* Returns 1 if nothing at all is left to do. */
+static int examine_cluster_once(Work *w, char **reterr) {
+        int r;
+
+        r = examine_and_announce(w, reterr);
+        if (r < 0 || !w->needless)
+                return r;
+
+        r = install_skip_if_complete(w, reterr);
+        if (r != 0)
+                return r;
+
+        return examine_members_alone(w, reterr);
+}
+
+static int a_host_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                int r;
+
+                r = describe_host(w, h, reterr);
+                if (r < 0)
+                        return r;
+
+                r = other_job_has_locked(w, h->address, &h->facts, ret_by, reterr);
+                if (r != 0)
+                        return r;
+        }
+        return 0;
+}
+
+static bool has_found_lock(const Work *w) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (h->facts.lock.job)
+                        return true;
+        return false;
+}
+
+/* The installer takes no lock, so the job waits here for another one. A probe only warns of it. */
+static int examine_cluster(Work *w, char **reterr) {
+        for (unsigned examinations = 1; examinations <= EXAMINATIONS_MAX; examinations++) {
+                int r;
+
+                r = examine_cluster_once(w, reterr);
+                if (r != 0 || !w->transaction || !has_found_lock(w))
+                        return r;
+
+                r = other_job_wait(w, a_host_is_locked, NULL, reterr);
+                if (r < 0)
+                        return r;
+
+                forget_examination(w);
+        }
+        return fail(reterr, -EBUSY, "other jobs keep locking the hosts; %s", advise("see", "dhetcd list"));
+}
+
+static int grow_examine_apply(void *world, char **reterr) {
+        Work *w = world;
+        int r;
+
+        r = install_examine(w, reterr);
+        if (r < 0)
+                return r;
+
+        w->before_installer = true;
+        r = examine_cluster(w, reterr);
+        w->before_installer = false;
+        if (r < 0)
+                return r;
+        if (r > 0)
+                return note_summary(w, reterr,
+                                    "the nodes are already in the etcd cluster and in the installed cluster.cnf, so "
+                                    "the installer was not run; nothing was changed");
+
+        r = install_examine_cluster(w, reterr);
+        if (r < 0)
+                return r;
+
+        if (!w->transaction)
+                return install_warn_of_monit(w, reterr);
+
+        w->state = TAKE_PTR(w->roster.examined);
+        return 0;
+}
+
+const Step step_examine = {
+        .name = "examine",
+        .title = "Checking the installer, the cluster and every host",
+        .asks = CHANGES_ALL,
+        .refuses = true,
+        .foresee = preflight_foresee,
+        .apply = grow_examine_apply,
+};

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The installer has no undo. After a rollback the job can only put the service back: it starts the processes that its
+ * installer has stopped. It does so only where it has seen everything itself, and nobody has interfered. */
+
+#include "basic/error.h"
+#include "engine/cnf-status.h"
+#include "engine/notes.h"
+#include "engine/retry.h"
+#include "grow.h"
+
+static bool refuse_start(char **ret_why, const char *why) {
+        *ret_why = strdup(why);
+        return false;
+}
+
+static int read_members(Work *w, void *ret, char **reterr) {
+        int r;
+
+        r = cluster_list_members(w, ret);
+        if (r < 0)
+                return fail(reterr, r, "etcd does not answer");
+        return 0;
+}
+
+static bool are_same_members(const EtcdMembers *before, const EtcdMembers *now) {
+        for (const EtcdMember *m = before->items; m < before->items + before->n; m++)
+                if (!etcd_members_find_id(now, m->id))
+                        return false;
+        return now->n == before->n && now->cluster_id == before->cluster_id;
+}
+
+bool grow_may_start_processes(Work *w, TxnState state, char **ret_why) {
+        const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        const EtcdMembers *before = w->state;
+        _cleanup_free_ char *why = NULL;
+
+        if (state == TXN_SUCCEEDED || txn_is_reverted(w->transaction))
+                return false;
+        if (!before || w->stop_fd < 0)
+                return refuse_start(ret_why, "it was interrupted");
+        if (work_is_stopped(w))
+                return refuse_start(ret_why, "it was canceled");
+        if (state != TXN_ROLLED_BACK)
+                return refuse_start(ret_why, "the installer has failed");
+        if (NOTES(w, engine_notes).given_up)
+                return refuse_start(ret_why, "its rollback is incomplete");
+
+        w->etcd = etcd_client_free(w->etcd); /* the root client has its old files again */
+        if (work_retry(w, &retry, read_members, &members, &why) < 0)
+                return refuse_start(ret_why, "etcd does not serve");
+        if (!are_same_members(before, members))
+                return refuse_start(ret_why, "etcd's members are not those from before the job");
+        return true;
+}

@@ -1,0 +1,386 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "examination.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "basic/problem.h"
+#include "disk/own-address.h"
+#include "engine/cnf-status.h"
+#include "engine/processes/ask.h"
+#include "folder.h"
+#include "inspect/installation.h"
+#include "install.h"
+#include "installer-ssh.h"
+#include "outcome.h"
+#include "state.h"
+
+#define JAVA_TIMEOUT (60 * USEC_PER_SEC)
+
+bool install_is_requested(const Work *w) {
+        return installer_dir(w);
+}
+
+/* ---- cluster.cnf ---- */
+
+/* The installer may know a host by another of its addresses than etcd will use. Stores the address by which cluster.cnf
+ * knows the host, or else the given one. A host that does not answer may not have dhetcd yet. */
+static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, char ret[static ADDRESS_MAX]) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        (void) snprintf(ret, ADDRESS_MAX, "%s", address);
+        if (cnf_nodes_find(nodes, address))
+                return 0;
+
+        r = host_client_new(address, /* local= */ false, &ssh, w->cancel_fd, &client);
+        if (r < 0)
+                return r;
+
+        r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
+        if (r < 0)
+                return r == -ECANCELED ? r : 0;
+
+        for (size_t i = 0; i < strv_length(facts.addresses); i++) {
+                const char *other = facts.addresses[i];
+
+                /* Many hosts have the same address on a bridge for containers. */
+                if (address_check(other) >= 0 && address_is_local(other) == 0 && cnf_nodes_find(nodes, other)) {
+                        strcpy(ret, other);
+                        break;
+                }
+        }
+        return 0;
+}
+
+int missing_in_cnf(Work *w, const Installer *i, char ***ret, char **reterr) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_strv_ char **missing = NULL;
+        int r;
+
+        if (!w->request->kind->adds)
+                return 0;
+
+        r = cluster_cnf_nodes(i->cnf, &cnf_system_resolver, &nodes);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (named, w->request->named) {
+                char address[ADDRESS_MAX];
+                const CnfAddition addition = { .hosts = (char *[]){ address, NULL }, .resolver = &cnf_system_resolver };
+                _cleanup_free_ char *edited = NULL, *why = NULL;
+                const CnfNode *node;
+
+                r = address_in_cnf(w, nodes, *named, address);
+                if (r < 0)
+                        return r;
+
+                node = cnf_nodes_find(nodes, address);
+                if (node && node->etcd)
+                        continue;
+                r = cluster_cnf_add(i->cnf, &addition, &edited, &why);
+                if (r == -ENXIO)
+                        return fail(reterr, r, "%s/" CNF_FILE ": %s: %s", i->dir, error_text(why, r),
+                                    advise(NULL, "dhetcd cnf add --installer-dir=%s NAME=%s", SHELL_QUOTED(i->dir),
+                                           address));
+                if (r < 0)
+                        return fail(reterr, r, "%s cannot be added to %s/" CNF_FILE ": %s", address, i->dir,
+                                    error_text(why, r));
+                r = strv_append(&missing, address);
+                if (r < 0)
+                        return r;
+        }
+        *ret = TAKE_PTR(missing);
+        return 0;
+}
+
+/* ---- the folder, java, ssh and sudo ---- */
+
+static int check_java(Work *w, const Installer *i, char **reterr) {
+        const Program java = { NULL, i, (const char *const[]){ "java", "-version", NULL }, now_boot() + JAVA_TIMEOUT };
+        _cleanup_free_ char *why = NULL;
+        _cleanup_(program_end_done) ProgramEnd end = {};
+        int r;
+
+        r = program_run(w, &java, &end, &why);
+        if (r < 0 && end.status <= 0)
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (end.status != PROGRAM_NOT_FOUND && end.status != PROGRAM_NOT_EXECUTABLE)
+                return 0;
+
+        return fail(reterr, -ENOENT,
+                    "the installer's jar needs java, which a login of %s does not find. Install it, or name its folder "
+                    "as Environment=PATH=FOLDER:$PATH in the section [scripts] of dhetcd.conf",
+                    i->user);
+}
+
+/* Lists the nodes that cluster.cnf will have when the installer runs. */
+static int list_future_nodes(const Installer *i, char *const *missing, CnfNodes **ret, char **reterr) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *future = NULL;
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        if (!missing)
+                return cluster_cnf_nodes(i->cnf, &cnf_system_resolver, ret);
+
+        r = cluster_cnf_add(i->cnf, &(CnfAddition){ .hosts = missing, .resolver = &cnf_system_resolver }, &text,
+                            reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the nodes cannot be added to %s/" CNF_FILE, i->dir);
+
+        r = cluster_cnf_parse(text, strlen(text), &future, reterr);
+        if (r < 0)
+                return r;
+
+        return cluster_cnf_nodes(future, &cnf_system_resolver, ret);
+}
+
+static int find_jar(Work *w, Installer *i, char **reterr) {
+        if (i->jar)
+                return 0;
+
+        installer_done(i);
+        return folder_inspect(installer_dir(w), /* need_jar= */ true, i, reterr);
+}
+
+int install_examine(Work *w, char **reterr) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_(installer_done) Installer i = {};
+        _cleanup_strv_ char **missing = NULL;
+        int r;
+
+        assert(installer_dir(w));
+
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        if (r < 0)
+                return r;
+
+        r = missing_in_cnf(w, &i, &missing, reterr);
+        if (r < 0)
+                return r;
+
+        if (missing || i.jar) {
+                r = find_jar(w, &i, reterr);
+                if (r < 0)
+                        return r;
+
+                r = check_java(w, &i, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (OPTIONS(w, install_options).no_ssh_check)
+                return 0;
+
+        r = list_future_nodes(&i, missing, &nodes, reterr);
+        if (r < 0)
+                return r;
+
+        return installer_ssh_check(w, &i, nodes, reterr);
+}
+
+/* ---- the installer and the cluster ---- */
+
+/* Lists the addresses of the members as the job will leave them. */
+static int list_future_members(Work *w, char ***ret, char **reterr) {
+        int r;
+
+        r = member_addresses(w, ret);
+        if (r < 0)
+                return fail(reterr, r, "the member list cannot be read; %s", advise("see", "dhetcd doctor"));
+
+        STRV_FOREACH (node, w->request->named)
+                if (!strv_contains(*ret, *node) && strv_append(ret, *node) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+static int refuse_cnf(const Installer *i, const char *fault, const char *verb, char *const *hosts, char **reterr) {
+        _cleanup_free_ char *list = strv_join(hosts, ", "), *command = cnf_command(verb, i->dir, hosts);
+
+        if (!list || !command)
+                return -ENOMEM;
+
+        return fail(reterr, -EUCLEAN,
+                    "the installer's last run could not pass " INSTALLER_EXPECTED ", because %s/" CNF_FILE
+                    " %s: %s. %s",
+                    i->dir, fault, list, advise("To correct the file, run", "%s", command));
+}
+
+/* The job adds its own nodes to the file. A name that does not resolve may stand for any member. */
+static int check_cnf_fits(Work *w, const Installer *i, char *const *members, char **reterr) {
+        _cleanup_(cnf_status_done) CnfStatus cnf = {};
+        _cleanup_strv_ char **lacking = NULL;
+        int r;
+
+        r = cnf_status_of(w, i->cnf, members, &cnf);
+        if (r < 0 || cnf.unresolved)
+                return r;
+
+        STRV_FOREACH (member, cnf.missing)
+                if (!strv_contains(w->request->named, *member) && strv_append(&lacking, *member) < 0)
+                        return -ENOMEM;
+
+        if (lacking)
+                return refuse_cnf(i, "lacks these members", "add", lacking, reterr);
+        if (cnf.removed || cnf.others)
+                return refuse_cnf(i, "has etcd nodes that are neither members nor named", "remove",
+                                  cnf.removed ?: cnf.others, reterr);
+        return 0;
+}
+
+/* The vendor names the folder of a version after it. Returns NULL if the version is unknown. Caller frees. */
+static char *find_installed_version(const char *wanted) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_free_ char *latest = realpath(DH_LATEST, NULL);
+        const char *name = latest ? strrchr(latest, '/') + 1 : "";
+        size_t n = strlen(name), size = strlen(wanted);
+
+        if (n >= size && streq(name + n - size, wanted) && (n == size || name[n - size - 1] == '-'))
+                return strdup(wanted);
+        if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
+                return NULL;
+        return copy_or_null(installer_setting(&(Installer){ .cnf = cnf }, "DH_VERSION"));
+}
+
+static char *describe_version(const Installer *i) {
+        const char *wanted = installer_setting(i, "DH_VERSION");
+        _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL;
+
+        if (!wanted || !cnf_host_is_valid(wanted))
+                return strdup("Whether it brings another version is unknown, since " CNF_FILE " has no DH_VERSION");
+        if (!installed || !cnf_host_is_valid(installed))
+                return format("It installs version %s; whether that is another version is unknown", wanted);
+        if (streq(wanted, installed))
+                return format("It installs the present version again, %s", wanted);
+        return format("It brings another version, %s in place of %s, so Deephaven stays stopped if the job is rolled "
+                      "back",
+                      wanted, installed);
+}
+
+int install_examine_cluster(Work *w, char **reterr) {
+        _cleanup_(installer_done) Installer i = {};
+        _cleanup_strv_ char **members = NULL;
+        _cleanup_free_ char *version = NULL;
+        int r;
+
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        if (r < 0)
+                return r;
+
+        r = list_future_members(w, &members, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_cnf_fits(w, &i, members, reterr);
+        if (r < 0)
+                return r;
+
+        version = describe_version(&i);
+        if (!version)
+                return -ENOMEM;
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                   "The installer may stop Deephaven on every node, until its last run has ended. %s", version);
+        return 0;
+}
+
+int install_skip_if_complete(Work *w, char **reterr) {
+        _cleanup_(installer_run_done) InstallerRun run = {};
+        _cleanup_(cnf_status_done) CnfStatus installed = {};
+        _cleanup_strv_ char **members = NULL;
+        int r;
+
+        if (installation_is_unfinished(&run) || member_addresses(w, &members) < 0)
+                return 0;
+        if (cnf_status_read(w, CNF_INSTALLED, members, &installed) < 0 || cnf_status_differs(&installed))
+                return 0;
+
+        r = NOTE(w, install_notes, complete, true, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
+}
+
+/* ---- Deephaven's processes ---- */
+
+static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *hosts) {
+        STRV_FOREACH (address, node->addresses) {
+                if (strv_contains(hosts, *address))
+                        return true;
+
+                FOREACH_HOST (h, w, HOSTS_PRESENT)
+                        if (strv_contains(h->facts.addresses, *address))
+                                return true;
+        }
+        return cnf_node_is_this_host(node);
+}
+
+static int list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
+        char own[256];
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (strv_append(ret, h->address) < 0)
+                        return -ENOMEM;
+        if (*ret)
+                return 0;
+
+        if (address_is_local(host_own_address(own)) > 0 && strv_append(ret, own) < 0)
+                return -ENOMEM;
+
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
+                if (node->etcd && node->addresses && !is_among_hosts(w, node, *ret) &&
+                    strv_append(ret, node->addresses[0]) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+int install_note_processes(Work *w, char **reterr) {
+        _cleanup_strv_ char **hosts = NULL, **outside = NULL;
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_(installer_done) Installer i = {};
+        int r;
+
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        if (r < 0)
+                return r;
+
+        r = cluster_cnf_nodes(i.cnf, &cnf_system_resolver, &nodes);
+        if (r < 0)
+                return r;
+
+        r = list_job_hosts(w, nodes, &hosts);
+        if (r < 0)
+                return r;
+
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
+                if (cnf_node_label(node) && !is_among_hosts(w, node, hosts) &&
+                    strv_append(&outside, cnf_node_label(node)) < 0)
+                        return -ENOMEM;
+
+        return processes_note_before(w, hosts, outside, reterr);
+}
+
+int install_warn_of_monit(Work *w, char **reterr) {
+        EngineNotes notes;
+        int r;
+
+        assert(!w->transaction);
+
+        r = install_note_processes(w, reterr);
+        if (r < 0)
+                return r;
+
+        notes = NOTES(w, engine_notes);
+        FOREACH_ITEM (host, &notes, deephaven_before) {
+                if (host->error)
+                        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                                   "The job can neither check nor start Deephaven's processes on %s: %s", host->host,
+                                   host->error);
+        }
+        return 0;
+}

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "folder.h"
+
+#include <mntent.h>
+#include <pwd.h>
+#include <sys/stat.h>
+#include <systemd/sd-event.h>
+
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/string-util.h"
+#include "deephaven/installer-answer.h"
+#include "systemd/transient-unit.h"
+#include "systemd/unit-io.h"
+
+#define LOOK_TIMEOUT (60 * USEC_PER_SEC)
+#define ANSWER_SIZE_MAX ((size_t) 2 * CNF_SIZE_MAX)
+
+/* ---- finding the owner ---- */
+
+/* A FUSE file system hides even its mount point from all accounts but the one that has mounted it. */
+static bool find_mounter(const char *path, uid_t *ret) {
+        FILE *mounts = setmntent("/proc/self/mounts", "re");
+        const struct mntent *mount;
+        bool found = false;
+
+        if (!mounts)
+                return false;
+
+        while ((mount = getmntent(mounts))) {
+                const char *option = streq(mount->mnt_dir, path) ? hasmntopt(mount, "user_id") : NULL;
+
+                if (option && option[strlen("user_id")] == '=') {
+                        *ret = (uid_t) strtoul(option + strlen("user_id="), NULL, 10);
+                        found = true;
+                }
+        }
+        endmntent(mounts);
+        return found;
+}
+
+/* Returns the owner of the folder, or else of the nearest one above it that root can see. */
+static uid_t find_likely_owner(const char *dir) {
+        _cleanup_free_ char *path = strdup(dir);
+
+        while (path && *path == '/') {
+                struct stat st;
+                uid_t uid;
+
+                if (stat(path, &st) >= 0)
+                        return st.st_uid;
+                if (find_mounter(path, &uid))
+                        return uid;
+
+                *strrchr(path, '/') = '\0';
+        }
+        return 0;
+}
+
+/* ---- asking as the owner ---- */
+
+static int open_folder_bus(sd_event **ret_event, sd_bus **ret) {
+        int r;
+
+        r = sd_event_new(ret_event);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_open_system(ret);
+        if (r < 0)
+                return r;
+
+        return sd_bus_attach_event(*ret, *ret_event, SD_EVENT_PRIORITY_NORMAL);
+}
+
+static int run_as_owner(const char *dir, bool need_jar, const char *user, char **ret, char **reterr) {
+        static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
+        static unsigned count;
+        _cleanup_free_ char *unit = format("dhetcd-installer-folder-%d-%u.service", (int) getpid(), ++count);
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
+        size_t size;
+        int r;
+
+        if (!unit)
+                return -ENOMEM;
+
+        r = open_folder_bus(&event, &bus);
+        if (r < 0)
+                return fail(reterr, r, "no connection to the system bus: %s", strerror(-r));
+
+        r = unit_io_open_output(unit, &output, reterr);
+        if (r < 0)
+                return r;
+
+        /* A sandbox would change what the installer's own unit sees. */
+        const TransientUnit u = {
+                .name = unit,
+                .description = "Checking the folder of the Deephaven installer",
+                .type = "oneshot",
+                .argv = (const char *const[]){ worker, "folder", dir, need_jar ? "jar" : "-", NULL },
+                .start_timeout = LOOK_TIMEOUT,
+                .user = user,
+                .output = output.path,
+                .writes_anywhere = true,
+        };
+        r = transient_unit_run(bus, &u, 2 * LOOK_TIMEOUT, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_open_file(output.fd, ANSWER_SIZE_MAX, ret, &size);
+        if (r < 0)
+                return fail_to_read(reterr, r, output.path, ANSWER_SIZE_MAX);
+        return 0;
+}
+
+static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *ret, char **reterr) {
+        const struct passwd *account = getpwuid(uid);
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        if (!account)
+                return fail(reterr, -EINVAL, "%s cannot be inspected as user %u, who does not exist on this host", dir,
+                            (unsigned) uid);
+
+        *ret = (Installer){
+                .dir = strdup(dir),
+                .uid = uid,
+                .gid = account->pw_gid,
+                .user = strdup(account->pw_name),
+                .script = format("%s/" INSTALLER_SCRIPT, dir),
+        };
+        if (!ret->dir || !ret->user || !ret->script)
+                return -ENOMEM;
+
+        r = run_as_owner(dir, need_jar, ret->user, &text, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s cannot be inspected as %s", dir, ret->user);
+
+        r = installer_answer_read(text, ret, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "the installer cannot be run as %s", ret->user);
+        return 0;
+}
+
+int folder_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) {
+        _cleanup_(installer_done) Installer owners = {};
+        _cleanup_free_ char *why = NULL;
+        uid_t owner;
+        int r;
+
+        r = installer_inspect(dir, need_jar, ret, &why);
+        if (r >= 0)
+                return ret->uid == 0 ? 0 : look_as_owner(dir, need_jar, ret->uid, &owners, reterr);
+        if (r != -EACCES)
+                return fail(reterr, r, "%s", error_text(why, r));
+
+        owner = find_likely_owner(dir);
+        if (owner == 0)
+                return fail(reterr, r,
+                            "%s. Root is denied access, as on NFS with root_squash, so the folder's owner is unknown. "
+                            "Let every account search the folders above it (chmod o+x), or copy it to a local disk",
+                            error_text(why, r));
+
+        installer_done(ret);
+        return look_as_owner(dir, need_jar, owner, ret, reterr);
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "state.h"
+
+/* clang-format off */
+DEFINE_RECORD(InstallOptions, install_options,
+        FIELD(dir, .key = "installer-dir"),
+        FIELD(no_ssh_check, .key = "no-ssh-check"),
+        FIELD(expect));
+
+DEFINE_RECORD(InstallNotes, install_notes,
+        FIELD(complete, .key = "installer-complete"));
+/* clang-format on */

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "engine/notes.h"
+
+typedef struct InstallOptions {
+        const char *dir; /* the installer's folder */
+        const char *expect;
+        bool no_ssh_check;
+} InstallOptions;
+DECLARE_RECORD_PART(InstallOptions, install_options);
+
+typedef struct InstallNotes {
+        bool complete; /* the installer has run to its end */
+} InstallNotes;
+DECLARE_RECORD_PART(InstallNotes, install_notes);
+
+static inline const char *installer_dir(const Work *w) {
+        return OPTIONS(w, install_options).dir;
+}

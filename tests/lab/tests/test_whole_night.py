@@ -1,0 +1,277 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""A job with the installer answers for Deephaven too: it checks first, and tells what runs afterwards."""
+
+import json
+import unittest
+
+from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
+from test_install import CNF, DIR, INSTALLED, cnf
+from test_schedule import clock
+
+AT = f"--installer-dir={DIR}"
+INFRA = ["configuration_server", "authentication_server", "db_acl_write_server"]
+BARE = """userdel -r irisadmin; userdel etcd
+rm -rf /usr/illumon /usr/bin/etcd* /var/lib/etcd /etc/etcd /etc/sysconfig/deephaven /opt/deephaven"""
+
+
+class NightCase(LabCase):
+    """Each test has a lab of its own."""
+
+    independent = True
+
+    @classmethod
+    def setUpClass(cls):
+        pass
+
+    @classmethod
+    def tearDownClass(cls):
+        pass
+
+    def setUp(self):
+        self.new_lab()
+        self.addCleanup(self.lab.down)
+
+    def run(self, result=None):
+        return unittest.TestCase.run(self, result)
+
+    def said(self, *argv, expect=SUCCEEDED):
+        done = self.dhetcd(*argv, timeout=600)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def shown(self):
+        return json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)
+
+    def ends(self, *argv, expect=SUCCEEDED):
+        self.said(*argv, expect=expect)
+        return self.shown()
+
+    def ended(self):
+        self.wait("the job has ended", lambda: self.job_files("dh1") and self.newest_job()["ended_usec"], 400)
+        return self.shown()
+
+    def findings(self, host="dh1"):
+        return json.loads(self.dhetcd("doctor", "--json=short", host=host).stdout)
+
+    def finding_ids(self, host="dh1"):
+        return {f["id"] for f in self.findings(host)}
+
+    def typed(self, command, host="dh1"):
+        self.lab.exec(host, ["sh", "-ec", command], timeout=600)
+
+    def own_starts(self):
+        """The processes that dhetcd itself has had started, in their order."""
+        return [call.arguments[-1] for call in self.lab.calls() if call.unit.startswith("dhetcd-monit-")]
+
+
+class BeforeTheInstaller(NightCase):
+    seconds = 45
+    lab_options = {"hosts": 3, "members": 1, "keys": 30, "switches": {"ca": "same"}}
+
+    def assert_all_refuse(self, says):
+        text, before, list_before = self.lab.read("dh1", CNF), states(self.lab), members(self.lab)
+        for verb in (["plan"], ["schedule", "--on=2098-01-01"], ["rehearse"], ["grow"]):
+            self.assertIn(says, self.said(*verb, AT, address(2), expect=REFUSED))
+        job = self.shown()
+        self.assertEqual((job["state"], job["failed_step"]), ("refused", "examine"))
+        self.assertEqual((self.lab.read("dh1", CNF), self.lab.installer_runs()), (text, 0))
+        self.assert_unchanged(before, list_before)
+
+    def test_bare_node(self):
+        self.lab.exec("dh2", ["sh", "-c", BARE])
+        with self.firewall("dh2", 2380):
+            self.assert_all_refuse("port 2380 is unreachable")
+
+        self.assertIn("The installer may stop Deephaven", self.said("plan", AT, address(2)))
+        job = self.ends("rehearse", AT, address(2))
+        self.assertTrue(job["partial"])
+        for text in (job["headline"], job["text"], self.said("schedule", "--on=2098-01-01", AT, address(2))):
+            self.assertIn("partial rehearsal", text)
+
+    def test_cnf_that_the_last_run_would_refuse(self):
+        self.lab.write("dh1", CNF, cnf(3))
+        self.assert_all_refuse(f"dhetcd cnf remove --installer-dir='{DIR}' {address(3)}")
+
+    def test_node_added_by_a_colleague(self):
+        self.said("schedule", "--on", clock(3600), AT, address(2), address(3))
+        self.add(address(2))
+        job = self.ends("grow", AT, address(2), address(3))
+        self.assertEqual((job["already_members"], job["text"].split(":")[0]), ([address(2)], address(3)))
+        self.assert_voters(3)
+        self.assertIn("DH_NODE_COUNT=3", self.lab.read("dh1", INSTALLED))
+
+        runs = self.lab.installer_runs()
+        self.assertIn("the installer was not run", self.said("grow", AT, address(2), address(3)))
+        self.assertEqual(self.lab.installer_runs(), runs)
+
+        self.said("rollback", job["job"])
+        self.assertEqual(sorted(m[1] for m in members(self.lab)), ["etcd-1", "etcd-2"])
+
+    def test_schedule_recovers_with_its_own_nodes(self):
+        """The member is the job's last node, whose promotion would have been the point of no return."""
+        self.said("schedule", "--on", clock(3600), address(2), address(3))
+        self.add(address(3))
+        before = members(self.lab)
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
+        self.said("schedule", "--no-check", "--on", clock(5), address(2), address(3))
+        self.wait("a learner is added", self.has_learner, 180)
+        self.lab.exec("dh1", ["systemctl", "kill", "--signal=KILL", f"dhetcd-job-{self.newest_job()['job']}"])
+        self.assertEqual(self.ended()["state"], "rolled-back")
+        self.assertEqual(members(self.lab), before)
+
+    def test_daemon_outlives_the_installer(self):
+        """It keeps the installer's output, and the run that starts it ends with a failure."""
+        daemon = "setsid --fork sh -c 'while echo; do sleep 0.2; done' the-daemon"
+        self.lab.exec("dh1", ["sed", "-i", f"/^half_done/i {daemon}", f"{DIR}/master_install.sh"])
+        self.said("cnf", "add", AT, address(2))
+        job = self.ends("install", AT, "--expect=etcd-setup-check")
+        self.assertIn("the installer may have stopped it", job["account"][0]["text"])
+        self.assertNotIn("Failed to start", self.lab.journal("dh1", f"DHETCD_JOB={job['job']}"))
+        self.assertIn("installation-unfinished", self.finding_ids())
+        pid = self.lab.exec("dh1", ["pgrep", "-of", "the-daemon$"]).stdout.strip()
+        cgroup = self.lab.exec("dh1", ["cat", f"/proc/{pid}/cgroup"]).stdout
+        self.assertRegex(cgroup, r"system.slice/deephaven-\d+.scope")
+
+        self.lab.exec("dh1", ["pkill", "-f", "the-daemon$"])
+        self.lab.break_script("dh1", "master_install", "half-hang")
+        job = self.said("install", AT, "--no-block").split()[0]
+        self.wait("the installer hangs", lambda: self.lab.exec("dh1", ["pgrep", "-f", "^sleep 2"], check=False).stdout)
+        self.said("cancel", job)
+        self.ended()
+        self.assertEqual(self.lab.exec("dh1", ["pgrep", "-f", "the-daemon$"], check=False).stdout, "")
+
+    def test_installation_begun_by_hand(self):
+        self.said("cnf", "add", AT, address(2))
+        self.assertNotIn("installation-unfinished", self.finding_ids())
+        self.typed(f"cd {DIR}; java -jar Installer*.jar; ! ./master_install.sh")
+        finding = next(f for f in self.findings() if f["id"] == "installation-unfinished")
+        self.typed(finding["command"])
+        self.assert_voters(2)
+        self.assertNotIn("installation-unfinished", self.finding_ids())
+
+    def test_folder_as_its_owner_sees_it(self):
+        """The worker loses its right to read everything, as root does on NFS."""
+        there = "/home/owner/installer"
+        self.lab.write("dh1", "/etc/sudoers.d/owner", "owner ALL=(ALL) NOPASSWD: ALL\n", 0o440)
+        self.typed(f"useradd -m owner; cp -a {DIR} {there}; chown -R owner: {there}; chmod 700 /home/owner")
+        self.typed(f"chown root: {there}/cluster.cnf; chmod 600 {there}/cluster.cnf")
+        self.assertIn("cannot be run as owner", self.said("install", f"--installer-dir={there}", expect=REFUSED))
+        self.assertEqual(self.shown()["state"], "refused")
+
+        self.typed(f"chown owner: {there}/cluster.cnf")
+        self.lab.write("dh1", "/etc/systemd/system/dhetcd-job-.service.d/zz.conf",
+                       "[Service]\nCapabilityBoundingSet=~CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH\n")
+        self.typed("systemctl daemon-reload")
+        self.assertIn("Installation complete", self.said("install", f"--installer-dir={there}"))
+
+
+class ProcessesAtNight(NightCase):
+    seconds = 70
+    lab_options = {"hosts": 2, "members": 1, "keys": 30,
+                   "switches": {"ca": "same", "monit": "unit", "installer": "stops"}}
+
+    def setUp(self):
+        super().setUp()
+        self.lab.wait_processes()
+        self.catch_mail("dh1")
+
+    def failed_night(self):
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
+        job = self.ends("grow", AT, address(2), expect=ROLLED_BACK)
+        self.lab.fix("dh2")
+        return job
+
+    def assert_left_stopped(self, job, because):
+        self.assertEqual([p["name"] for p in job["deephaven"]["missing"]], INFRA)
+        self.assertEqual([line["label"] for line in job["account"][:3]], ["Not running"] * 3)
+        self.assertIn(because, job["deephaven"]["not_started"])
+        self.assertEqual((self.lab.processes()["dh1"], self.own_starts(), self.lab.installer_runs()), ({}, [], 1))
+        self.wait("the mail", lambda: "Subject: dh1: Deephaven: 3 processes not running" in self.mailed("dh1"))
+
+    def test_good_night(self):
+        job = self.ends("grow", AT, address(2))
+        self.assertEqual((job["deephaven"]["state"], job["deephaven"]["running"]), ("as-before", 3))
+        self.assertTrue(job["headline"].startswith("Job "), job["headline"])
+        self.assertNotIn("unfinished_installation", job)
+        self.assertNotIn("restart", [task["id"] for task in job["left"] or []])
+        self.assertEqual((self.lab.missing_processes(), self.own_starts()), ([], []))
+        backups = json.loads(self.dhetcd("backup", "--list", "--json=short").stdout)
+        self.assertEqual({b["job"] for b in backups}, {job["first_backup"], job["job"]})
+        self.said("backup", "--verify", job["first_backup"])
+        self.assertFalse({"deephaven-down", "installation-unfinished", "not-checked"} & self.finding_ids())
+
+    def test_failed_night_puts_the_service_back(self):
+        """A process that a person had stopped stays stopped."""
+        self.lab.dh_monit("dh1", "stop", INFRA[2], "--block")
+        job = self.failed_night()
+        self.assertEqual(self.own_starts(), INFRA[:2])
+        self.assertEqual(sorted(self.lab.processes()["dh1"]), sorted(INFRA[:2]))
+        self.assertEqual([p["name"] for p in job["deephaven"]["started"]], INFRA[:2])
+        self.assertEqual((job["deephaven"]["state"], self.lab.installer_runs()), ("as-before", 1))
+        steps = {step["step"]: step["state"] for step in job["steps"]}
+        self.assertEqual((steps["install"], steps["backup"], steps["unpack"]), ("done", "done", "undone"))
+
+        self.assertIn("installation-unfinished", self.finding_ids())
+        self.typed(job["unfinished_installation"]["give_up"])
+        self.assertNotIn("installation-unfinished", self.finding_ids())
+        self.assert_voters(1)
+
+    def test_monit_itself_is_stopped(self):
+        self.lab.exec("dh1", ["sed", "-i", "/^half_done/i systemctl stop monit", f"{DIR}/master_install.sh"])
+        self.assertEqual(self.failed_night()["deephaven"]["state"], "as-before")
+        self.assertEqual(self.lab.missing_processes(), [])
+
+    def test_another_version_is_not_started(self):
+        self.lab.set_switch("dh1", installer="upgrades")
+        job = self.failed_night()
+        self.assert_left_stopped(job, "has changed /usr/illumon/latest")
+        self.assertEqual(len([f for f in self.findings() if f["id"] == "deephaven-down"]), 3)
+
+        self.typed(job["unfinished_installation"]["finish"])
+        self.lab.wait_processes()
+        self.assert_voters(2)
+
+    def interrupted(self, interrupt):
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
+        job = self.said("grow", AT, "--no-block", address(2)).split()[0]
+        self.wait("a learner is added", self.has_learner, 240)
+        interrupt(job)
+        return self.ended()
+
+    def test_nothing_is_started_after_a_cancel(self):
+        job = self.interrupted(lambda job: self.said("cancel", job))
+        self.assert_left_stopped(job, "canceled")
+        for process in job["deephaven"]["missing"]:
+            self.typed(process["command"])
+        self.lab.wait_processes()
+
+    def test_nothing_is_started_after_a_crash(self):
+        job = self.interrupted(lambda job: self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}"))
+        self.assert_left_stopped(job, "interrupted")
+
+    def test_end_of_the_window_is_no_cancel(self):
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
+        job = self.ends("grow", AT, f"--until={clock(60)}", address(2), expect=ROLLED_BACK)
+        self.assertIn("maintenance window", job["text"])
+        self.assertEqual(self.lab.missing_processes(), [])
+
+    def test_addition_names_the_processes_with_old_files(self):
+        job = self.ends("add", address(2))
+        restart = next(task for task in job["left"] if task["id"] == "restart")
+        self.assertTrue(restart["text"].endswith(f"{', '.join(INFRA)} on {address(1)}"), restart["text"])
+
+    def test_doctor(self):
+        def down():
+            return [(f["severity"], f["subject"]) for f in self.findings() if f["id"] == "deephaven-down"]
+
+        self.assertEqual(down(), [])
+        self.lab.dh_monit("dh1", "stop", INFRA[2], "--block")
+        self.assertEqual(down(), [("note", INFRA[2])])
+        self.lab.dh_monit("dh1", "down", "--block")
+        self.assertEqual(down(), [("warning", name) for name in INFRA])
+        self.typed("systemctl stop monit")
+        self.assertIn("monit does not answer", self.said("doctor", expect=FOUND))
+
+
+if __name__ == "__main__":
+    unittest.main()
