@@ -106,7 +106,7 @@ class SetupCase(LabCase):
 
 @unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
 class FiveCommands(SetupCase):
-    """The commands are those of getting-started.md, and README.md has the same first five. The first two build the
+    """The commands are those of getting-started.md, and README.md has the same first six. The first two build the
     package, as the lab has done. Only the time of the schedule and the job's ID differ from what is printed."""
 
     seconds = 180
@@ -118,7 +118,7 @@ class FiveCommands(SetupCase):
         self.page = (paths.TREE / "contrib/docs/getting-started.md").read_text()
         self.assertLess(len(self.page.split()), 600)
         commands = "".join(re.findall(blocks, self.page)).splitlines()
-        self.assertIn("\n".join(commands[:5]) + "\n", re.findall(blocks, (paths.TREE / "README.md").read_text()))
+        self.assertIn("\n".join(commands[:6]) + "\n", re.findall(blocks, (paths.TREE / "README.md").read_text()))
         self.assertIn("contrib/packaging/build-deb", commands[1])
         return commands[2:]
 
@@ -126,8 +126,9 @@ class FiveCommands(SetupCase):
         job = self.newest_job()["job"]
         self.assertIn(job, self.type(listing))
         said = self.type(journal.replace("=JOB", f"={job}"))
-        for words in ("alice", "Left to do", f"Job {job} is done"):
+        for words in ("alice", f"Job {job} is done"):
             self.assertIn(words, said)
+        self.assertNotIn("Failed to start", said)
         last_line = re.search(r"should end with:\n\n```\n(.*)", self.page)[1]
         self.assertIn(last_line, self.type(cluster).strip().splitlines()[-1])
         said = self.type(re.search(r"`(sudo dhetcd show) JOB`", self.page)[1] + f" {job}")
@@ -135,7 +136,7 @@ class FiveCommands(SetupCase):
         self.assertNotIn("--More--", said)  # the host has no less, and more would offer a shell under sudo
 
     def test_from_nothing_to_the_mail(self):
-        install, setup, schedule, *monday = self.read_commands()
+        install, setup, rehearse, schedule, *monday = self.read_commands()
         self.lab.all(lambda host: host.exec(["sh", "-ec", SERVICE_USER]))
         self.prepare()
         self.lab.all(lambda host: host.exec(["rm", "-r", "/etc/dhetcd"]))
@@ -153,9 +154,8 @@ class FiveCommands(SetupCase):
         said = self.type(setup)
         self.assertIn("Afterwards: 3 voting members.", said)
         self.assertEqual(said.count("Password for sudo"), 1)
-        said = self.type(schedule)
-        self.assertRegex(said, "Next: Sat .* 02:00")
-        self.assertIn("expected to succeed", self.type("sudo " + re.search("dhetcd rehearse --installer.*", said)[0]))
+        self.assertIn("expected to succeed", self.type(rehearse))
+        self.assertRegex(self.type(schedule), "Next: Sat .* 02:00")
         self.type(re.search(r"`([^`]*dhetcd unschedule [^`]*)`", self.page)[1])
         soon = schedule.replace("Sat 02:00'", "'\"$(date -d '+30 sec' '+%a %T')\"")
         self.type(soon.replace("05:00", "$(date -d '+3 hours' +%R)"))

@@ -59,6 +59,9 @@ class NightCase(LabCase):
     def typed(self, command, host="dh1"):
         self.lab.exec(host, ["sh", "-ec", command], timeout=600)
 
+    def pids(self, pattern):
+        return self.lab.exec("dh1", ["pgrep", "-f", pattern], check=False).stdout.split()
+
     def own_starts(self):
         """The processes that dhetcd itself has had started, in their order."""
         return [call.arguments[-1] for call in self.lab.calls() if call.unit.startswith("dhetcd-monit-")]
@@ -67,6 +70,10 @@ class NightCase(LabCase):
 class BeforeTheInstaller(NightCase):
     seconds = 45
     lab_options = {"hosts": 3, "members": 1, "keys": 30, "switches": {"ca": "same"}}
+
+    def setUp(self):
+        super().setUp()
+        self.lab.write("dh1", CNF, cnf(1))
 
     def assert_all_refuse(self, says):
         text, before, list_before = self.lab.read("dh1", CNF), states(self.lab), members(self.lab)
@@ -93,7 +100,6 @@ class BeforeTheInstaller(NightCase):
         self.assert_all_refuse(f"dhetcd cnf remove --installer-dir='{DIR}' {address(3)}")
 
     def test_node_added_by_a_colleague(self):
-        self.said("schedule", "--on", clock(3600), AT, address(2), address(3))
         self.add(address(2))
         job = self.ends("grow", AT, address(2), address(3))
         self.assertEqual((job["already_members"], job["text"].split(":")[0]), ([address(2)], address(3)))
@@ -104,12 +110,11 @@ class BeforeTheInstaller(NightCase):
         self.assertIn("the installer was not run", self.said("grow", AT, address(2), address(3)))
         self.assertEqual(self.lab.installer_runs(), runs)
 
-        self.said("rollback", job["job"])
+        self.said("rollback", "--yes", job["job"])
         self.assertEqual(sorted(m[1] for m in members(self.lab)), ["etcd-1", "etcd-2"])
 
     def test_schedule_recovers_with_its_own_nodes(self):
         """The member is the job's last node, whose promotion would have been the point of no return."""
-        self.said("schedule", "--on", clock(3600), address(2), address(3))
         self.add(address(3))
         before = members(self.lab)
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
@@ -128,17 +133,16 @@ class BeforeTheInstaller(NightCase):
         self.assertIn("the installer may have stopped it", job["account"][0]["text"])
         self.assertNotIn("Failed to start", self.lab.journal("dh1", f"DHETCD_JOB={job['job']}"))
         self.assertIn("installation-unfinished", self.finding_ids())
-        pid = self.lab.exec("dh1", ["pgrep", "-of", "the-daemon$"]).stdout.strip()
-        cgroup = self.lab.exec("dh1", ["cat", f"/proc/{pid}/cgroup"]).stdout
+        cgroup = self.lab.exec("dh1", ["cat", f"/proc/{self.pids('the-daemon$')[0]}/cgroup"]).stdout
         self.assertRegex(cgroup, r"system.slice/deephaven-\d+.scope")
 
         self.lab.exec("dh1", ["pkill", "-f", "the-daemon$"])
         self.lab.break_script("dh1", "master_install", "half-hang")
         job = self.said("install", AT, "--no-block").split()[0]
-        self.wait("the installer hangs", lambda: self.lab.exec("dh1", ["pgrep", "-f", "^sleep 2"], check=False).stdout)
+        self.wait("the installer hangs", lambda: self.pids("^sleep 2"))
         self.said("cancel", job)
         self.ended()
-        self.assertEqual(self.lab.exec("dh1", ["pgrep", "-f", "the-daemon$"], check=False).stdout, "")
+        self.assertEqual(self.pids("the-daemon$"), [])
 
     def test_installation_begun_by_hand(self):
         self.said("cnf", "add", AT, address(2))
@@ -248,6 +252,18 @@ class ProcessesAtNight(NightCase):
     def test_nothing_is_started_after_a_crash(self):
         job = self.interrupted(lambda job: self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}"))
         self.assert_left_stopped(job, "interrupted")
+
+    def test_nothing_is_started_after_a_boot(self):
+        """The mail names the shutdown as the cause, and no installer runs again."""
+        self.lab.break_script("dh1", "master_install", "half-hang")
+        self.said("grow", AT, "--no-block", address(2))
+        self.wait("the installer hangs", lambda: self.pids("^sleep 2"))
+        self.typed("systemctl start --no-block --job-mode=replace-irreversibly poweroff.target")
+        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
+        self.lab.boot("dh1")
+        job = self.ended()
+        self.assertEqual((job["state"], self.own_starts(), self.lab.installer_runs()), ("rolled-back", [], 1))
+        self.assertIn("shut down", job["text"])
 
     def test_end_of_the_window_is_no_cancel(self):
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
