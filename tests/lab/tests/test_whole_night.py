@@ -157,7 +157,7 @@ class BeforeTheInstaller(NightCase):
         """The worker loses its right to read everything, as root does on NFS."""
         there = "/home/owner/installer"
         self.lab.write("dh1", "/etc/sudoers.d/owner", "owner ALL=(ALL) NOPASSWD: ALL\n", 0o440)
-        self.typed(f"useradd -m owner; cp -a {DIR} {there}; chown -R owner: {there}; chmod 700 /home/owner")
+        self.typed(f"useradd -mG irisadmin owner; cp -a {DIR} {there}; chown -R owner: {there}; chmod 700 /home/owner")
         self.typed(f"chown root: {there}/cluster.cnf; chmod 600 {there}/cluster.cnf")
         self.assertIn("cannot be run as owner", self.said("install", f"--installer-dir={there}", expect=REFUSED))
         self.assertEqual(self.shown()["state"], "refused")
@@ -262,7 +262,7 @@ class ProcessesAtNight(NightCase):
         self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
         self.lab.boot("dh1")
         job = self.ended()
-        self.assertEqual((job["state"], self.own_starts(), self.lab.installer_runs()), ("rolled-back", [], 1))
+        self.assertEqual((job["state"], self.own_starts(), self.lab.installer_runs()), ("failed", [], 1))
         self.assertIn("shut down", job["text"])
 
     def test_end_of_the_window_is_no_cancel(self):
