@@ -91,6 +91,15 @@ static int examine_cluster(Work *w, char **reterr) {
         return fail(reterr, -EBUSY, "other jobs keep locking the hosts; %s", advise("see", "dhetcd list"));
 }
 
+static void note_bare_nodes(Work *w) {
+        FOREACH_HOST (h, w, HOSTS_NEW)
+                if (!host_has_deephaven(&h->facts))
+                        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
+                                   "%s has no Deephaven yet, so its etcd and the vendor's scripts are checked only "
+                                   "after the installer has run",
+                                   h->address);
+}
+
 static int grow_examine_apply(void *world, char **reterr) {
         Work *w = world;
         int r;
@@ -113,6 +122,7 @@ static int grow_examine_apply(void *world, char **reterr) {
         if (r < 0)
                 return r;
 
+        note_bare_nodes(w);
         if (!w->transaction)
                 return install_warn_of_monit(w, reterr);
 
