@@ -45,18 +45,18 @@ static int describe_unfinished(Work *w, bool ask_etcd, Pool **pool, UnfinishedIn
         return 0;
 }
 
-void installation_note(Work *w, bool ask_etcd) {
+void installation_note(Work *w, TxnState state) {
         const UnfinishedInstallation *before = NOTES(w, job_notes).unfinished_installation;
         _cleanup_(pool_freep) Pool *pool = NULL;
         UnfinishedInstallation now = {};
 
-        if (describe_unfinished(w, ask_etcd, &pool, &now) < 0 || (!before && !now.text))
+        if (describe_unfinished(w, state != TXN_STUCK, &pool, &now) < 0 || (!before && !now.text))
                 return;
         if (before && streq(before->finish, now.finish) && streq(before->give_up, now.give_up))
                 return; /* a stuck job ends again with each retry */
 
         if (now.text)
-                work_event(w, EVENT_INSTALLATION_UNFINISHED, LOG_WARNING, NULL,
+                work_event(w, EVENT_INSTALLATION_UNFINISHED, state == TXN_SUCCEEDED ? LOG_NOTICE : LOG_WARNING, NULL,
                            "Deephaven's installation is unfinished: %s", now.text);
         (void) (NOTE(w, job_notes, unfinished_installation, now.text ? &now : NULL, NULL) < 0);
 }

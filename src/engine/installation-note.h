@@ -4,4 +4,4 @@
 #include "work.h"
 
 /* At the end of a job: notes for its account whether Deephaven's installation is unfinished. It cannot fail the job. */
-void installation_note(Work *w, bool ask_etcd);
+void installation_note(Work *w, TxnState state);

@@ -201,7 +201,7 @@ static int conclude(void *world, TxnState state, char **reterr) {
         if (r < 0)
                 return r;
 
-        installation_note(w, /* ask_etcd= */ state != TXN_STUCK);
+        installation_note(w, state);
         return 0;
 }
 
