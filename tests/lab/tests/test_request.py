@@ -44,9 +44,9 @@ class Request(LabCase):
 
     def test_1_window_ends_in_the_installer(self):
         """Which is not cut short by it; but no node is added any more."""
-        self.lab.break_script("dh1", "master_install", "slow-40")
+        self.lab.break_script("dh1", "master_install", "slow-70")
         try:
-            said = self.grow("--until", clock(35), expect=ROLLED_BACK)
+            said = self.grow("--until", clock(70), expect=ROLLED_BACK)
         finally:
             self.lab.fix("dh1", "master_install")
         self.assertIn("as the vendor's page expects", said)

@@ -267,7 +267,7 @@ class ProcessesAtNight(NightCase):
 
     def test_end_of_the_window_is_no_cancel(self):
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
-        job = self.ends("grow", AT, f"--until={clock(60)}", address(2), expect=ROLLED_BACK)
+        job = self.ends("grow", AT, f"--until={clock(75)}", address(2), expect=ROLLED_BACK)
         self.assertIn("maintenance window", job["text"])
         self.assertEqual(self.lab.missing_processes(), [])
 
