@@ -9,13 +9,27 @@
 
 #define CALENDAR_SECONDS 10U
 
-/* "2026-11-28 02:00:00 UTC"; 0 for anything else. */
-static uint64_t parse_utc(const char *text) {
+/* Reads "2026-11-28 02:00:00" as a time in UTC. Returns 0 unless the text begins so, and continues with `suffix`. */
+static uint64_t parse_date(const char *text, const char *suffix, const char **ret_end) {
         struct tm tm = {};
-        const char *end = strptime(text, " " CALENDAR_FIXED_DATE, &tm);
-        time_t at = end && (*end == '\0' || *end == '\n') ? timegm(&tm) : (time_t) -1;
+        const char *end = strptime(text, " %Y-%m-%d %H:%M:%S", &tm);
+        time_t at;
 
+        if (!end || strncmp(end, suffix, strlen(suffix)) != 0)
+                return 0;
+
+        at = timegm(&tm);
+        if (ret_end)
+                *ret_end = end + strlen(suffix);
         return at > 0 ? (uint64_t) at * USEC_PER_SEC : 0;
+}
+
+/* Reads "2026-11-28 02:00:00 UTC"; returns 0 for anything else. */
+static uint64_t parse_utc(const char *text) {
+        const char *end;
+        uint64_t usec = parse_date(text, " UTC", &end);
+
+        return usec > 0 && (*end == '\0' || *end == '\n') ? usec : 0;
 }
 
 const char *calendar_fix(uint64_t usec, char ret[static CALENDAR_FIXED_SIZE]) {
@@ -31,24 +45,42 @@ bool calendar_is_fixed(const char *event) {
         return parse_utc(event) > 0;
 }
 
-/* A date is "Next elapse: …" or "Iteration #2: …" ("Iter. #2" before systemd 256) in local time, and, where that is not
- * UTC, "(in UTC): …" right behind it. */
+static bool has_label(const char *line, const char *label) {
+        return strncmp(line + strspn(line, " "), label, strlen(label)) == 0;
+}
+
+static const char *next_line(const char *line) {
+        const char *end = strchrnul(line, '\n');
+
+        return *end ? end + 1 : end;
+}
+
+/* Reads a line such as "Next elapse: Sat 2026-11-28 02:00:00 GMT" as a time in UTC; returns 0 if it has no date. */
+static uint64_t parse_line(const char *line) {
+        const char *value = memmem(line, strcspn(line, "\n"), ": ", 2);
+
+        if (!value)
+                return 0;
+
+        /* The day of the week is English, which strptime() takes in an English locale alone. */
+        value += 1 + strspn(value + 1, " ");
+        value += strcspn(value, " \n");
+        return *value == ' ' ? parse_date(value, " ", /* ret_end= */ NULL) : 0;
+}
+
+/* A date is "Next elapse: …" or "Iteration #2: …" ("Iter. #2" before systemd 256) in local time, followed by a line
+ * "(in UTC): …". systemd omits that line in every zone that equals UTC all year, whether the zone is called UTC, GMT
+ * or -00. */
 size_t calendar_parse(const char *output, uint64_t *ret, size_t n) {
         size_t found = 0;
 
-        for (const char *p = output, *end; *p && found < n; p = *end ? end + 1 : end) {
-                const char *value;
+        for (const char *line = output; *line && found < n; line = next_line(line)) {
+                if (!has_label(line, "Next elapse") && !has_label(line, "Iter"))
+                        continue;
+                if (has_label(next_line(line), "(in UTC)"))
+                        line = next_line(line);
 
-                end = strchrnul(p, '\n');
-                p += strspn(p, " ");
-                value = memmem(p, (size_t) (end - p), ": ", 2);
-                if (!value)
-                        continue;
-                value += 1 + strspn(value + 1, " ");
-                if (strncmp(p, "Next elapse", 11) != 0 && strncmp(p, "Iter", 4) != 0 && strncmp(p, "(in UTC)", 8) != 0)
-                        continue;
-                /* The day of the week is English, which strptime() takes in an English locale alone. */
-                ret[found] = parse_utc(value + strcspn(value, " \n"));
+                ret[found] = parse_line(line);
                 if (ret[found] > 0)
                         found++;
         }

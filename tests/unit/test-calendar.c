@@ -36,6 +36,22 @@ static void test_parse(void **state) {
         assert_int_equal(calendar_parse("", dates, 3), 0);
 }
 
+/* Etc/GMT, Africa/Abidjan and Factory equal UTC under another name, and get no line "(in UTC)". */
+static void test_zones_that_equal_utc(void **state) {
+        static const char gmt[] = "    Next elapse: Sat 2026-11-28 02:00:00 GMT\n"
+                                  "       From now: 4 days left\n"
+                                  "   Iteration #2: Sat 2026-12-05 02:00:00 -00\n";
+        static const char london[] = "    Next elapse: Sat 2026-11-28 02:00:00 GMT\n"
+                                     "       (in UTC): Sat 2026-11-28 02:00:00 UTC\n";
+        uint64_t dates[3];
+
+        assert_int_equal(calendar_parse(gmt, dates, 3), 2);
+        assert_int_equal(dates[0], 1795831200 * SEC);
+        assert_int_equal(dates[1], (1795831200 + 7 * 86400) * SEC);
+        assert_int_equal(calendar_parse(london, dates, 3), 1);
+        assert_int_equal(dates[0], 1795831200 * SEC);
+}
+
 static void test_dates(void **state) {
         _cleanup_free_ char *help = NULL;
         uint64_t dates[3];
@@ -69,8 +85,8 @@ static void test_fixed_date(void **state) {
 }
 
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_parse), cmocka_unit_test(test_dates),
-                                            cmocka_unit_test(test_fixed_date) };
+        const struct CMUnitTest tests[] = { cmocka_unit_test(test_parse), cmocka_unit_test(test_zones_that_equal_utc),
+                                            cmocka_unit_test(test_dates), cmocka_unit_test(test_fixed_date) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }
