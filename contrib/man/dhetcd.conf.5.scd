@@ -15,11 +15,11 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an
 earlier one, and an empty value resets a name or path to its default. Names of sections and settings are not case-sensitive.
 The settings *HostName=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
-A comment begins with _#_ or _;_, at the start of a line or after a space or tab. A line has at most 198 characters, must not begin with a
-space, and may end with LF, CR LF or CR. Times are whole seconds, from 1 to 31622400 unless stated otherwise.
+A comment begins with _#_ or _;_, at the start of a line or after a space or tab. A line has at most 198 characters; a backslash at its
+end continues it. Booleans and times are written as for systemd (_yes_, _90_, _5min_). Times run from 1 to 31622400 seconds unless stated otherwise.
 
 A job keeps the settings that its host had when it was requested; each host reads its own *DataDirectory=* and [SCRIPTS].
-An invalid value refuses the job. Unknown settings are reported and ignored. *dhetcd config* shows the effective values.
+An invalid value refuses the job. *dhetcd config* shows the effective values, and reports unknown settings and repeated lines that drop a value.
 
 # [SSH]
 
@@ -91,13 +91,13 @@ login shell before the connection is established is ignored.
 
 *KeepJobs=*, *KeepDays=*
 	The record of a finished job is removed when *KeepJobs=* newer jobs (1 to 10000) have ended in the same state, or when it
-	ended more than *KeepDays=* days (1 to 36500) before the newest two. Refused or canceled jobs therefore never displace a
+	ended more than *KeepDays=* days (1 to 36500) before the two newest jobs. Refused or canceled jobs therefore never displace a
 	successful one that could still be rolled back. Stuck jobs are kept. Defaults: 20 and 90.
 
 	A host applies its own values to its records and snapshots of other hosts' jobs.
 
 *KeepBackups=*
-	How many manual backups, exports and days of nightly backups are kept; 1 to 10000. See *dhetcd-backup*(1).
+	How many manual backups and exports are kept, and for how many days nightly backups; 1 to 10000. See *dhetcd-backup*(1).
 	Default: 7.
 
 # [BACKUP]

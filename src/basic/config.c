@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* One table of keys; inih splits the lines. Its handler gets no line numbers (they are a build option of the
- * library), so the reader below counts them; it also refuses what inih would silently take for something else: indented
- * lines, which it appends to the key above, and lines longer than its buffer, which it would cut in two. */
+ * library), so the reader below counts them; it also gives the lines systemd's syntax. inih would append an indented
+ * line to the key above, ignore a backslash at a line's end, and cut a line in two that is longer than its buffer. */
 
 #include "config.h"
 
@@ -14,9 +14,12 @@
 #include "config-lists.h"
 #include "error.h"
 #include "fs.h"
+#include "config-values.h"
 #include "string-util.h"
 
 #define DROPINS_MAX 256U
+#define NO_ASSIGNMENT "the line is neither a [section] nor a Key=value"
+#define BOM "\xEF\xBB\xBF"
 
 typedef enum KeyType {
         KEY_STRING,
@@ -26,7 +29,8 @@ typedef enum KeyType {
         KEY_LIST,    /* each line adds an item */
         KEY_UNSIGNED,
         KEY_UINT64,
-        KEY_SECONDS,
+        KEY_SECONDS,          /* a time span, kept in microseconds */
+        KEY_UNSIGNED_SECONDS, /* a time span, kept in seconds */
         KEY_BOOLEAN
 } KeyType;
 
@@ -47,7 +51,7 @@ static const Key keys[] = {
         { "ssh", "KnownHostsFile", KEY_PATH, offsetof(Config, ssh_known_hosts_file), CONFIG_KNOWN_HOSTS_FILE },
         { "ssh", "HostName", KEY_LIST, offsetof(Config, ssh_host_names), .add = host_names_add },
         { "ssh", "Port", KEY_UNSIGNED, offsetof(Config, ssh_port), "22", 1, 65535 },
-        { "ssh", "ConnectTimeoutSec", KEY_UNSIGNED, offsetof(Config, ssh_connect_timeout_sec), "10", 1, 3600 },
+        { "ssh", "ConnectTimeoutSec", KEY_UNSIGNED_SECONDS, offsetof(Config, ssh_connect_timeout_sec), "10", 1, 3600 },
         { "etcd", "CAFile", KEY_PATH, offsetof(Config, etcd_ca_file), NULL },
         { "etcd", "CertFile", KEY_PATH, offsetof(Config, etcd_cert_file), NULL },
         { "etcd", "KeyFile", KEY_PATH, offsetof(Config, etcd_key_file), NULL },
@@ -96,33 +100,6 @@ static void note_problem(Reader *r, char ***list, const char *what, const char *
                 r->error = -ENOMEM;
 }
 
-int boolean_from_string(const char *s) {
-        static const char *const names[] = { "no", "yes", "false", "true", "off", "on", "0", "1" };
-
-        for (size_t i = 0; i < ELEMENTSOF(names); i++)
-                if (streq(s, names[i]))
-                        return i % 2 == 1;
-        return -EINVAL;
-}
-
-static int number_from_string(const char *s, uint64_t min, uint64_t max, uint64_t *ret) {
-        uint64_t n = 0;
-
-        if (*s == '\0')
-                return -EINVAL;
-        for (; *s; s++) {
-                if (*s < '0' || *s > '9')
-                        return -EINVAL;
-                n = n * 10 + (uint64_t) (*s - '0');
-                if (n > max)
-                        return -ERANGE;
-        }
-        if (n < min)
-                return -ERANGE;
-        *ret = n;
-        return 0;
-}
-
 static int set_string(char **field, const char *value) {
         char *copy = NULL;
 
@@ -133,6 +110,23 @@ static int set_string(char **field, const char *value) {
         }
         free(*field);
         *field = copy;
+        return 0;
+}
+
+/* The paths are kept with spaces between them, even if the file has tabs. */
+static int set_paths(char **field, const char *value) {
+        int r;
+
+        for (const char *p = value + strspn(value, " \t"); *p; p += strcspn(p, " \t"), p += strspn(p, " \t"))
+                if (*p != '/')
+                        return -EINVAL;
+
+        r = set_string(field, value);
+        if (r < 0)
+                return r;
+
+        for (char *p = *field; p && (p = strchr(p, '\t'));)
+                *p = ' ';
         return 0;
 }
 
@@ -154,10 +148,7 @@ static int set_key(Config *c, const Key *key, const char *value, const char **re
                 return *value != '\0' && *value != '/' ? -EINVAL : set_string(field, value);
         case KEY_PATHS:
                 *ret_wrong = "must be absolute paths, separated by spaces";
-                for (const char *p = value + strspn(value, " "); *p; p += strcspn(p, " "), p += strspn(p, " "))
-                        if (*p != '/')
-                                return -EINVAL;
-                return set_string(field, value);
+                return set_paths(field, value);
         case KEY_RESTART:
                 *ret_wrong = "must be \"needed\" or \"always\"";
                 return streq(value, "needed") || streq(value, "always") ? set_string(field, value) : -EINVAL;
@@ -175,17 +166,51 @@ static int set_key(Config *c, const Key *key, const char *value, const char **re
                 return 0;
         case KEY_UNSIGNED:
         case KEY_UINT64:
-        case KEY_SECONDS:
                 *ret_wrong = "must be an integer in the range given in dhetcd.conf(5)";
                 if (number_from_string(value, key->min, key->max, &n) < 0)
                         return -EINVAL;
                 if (key->type == KEY_UNSIGNED)
                         *(unsigned *) field = (unsigned) n;
                 else
-                        *(uint64_t *) field = key->type == KEY_SECONDS ? n * USEC_PER_SEC : n;
+                        *(uint64_t *) field = n;
+                return 0;
+        case KEY_SECONDS:
+        case KEY_UNSIGNED_SECONDS:
+                *ret_wrong = "must be a time span, such as 90 or 5min, in the range given in dhetcd.conf(5)";
+                if (seconds_from_string(value, key->min, key->max, &n) < 0)
+                        return -EINVAL;
+                if (key->type == KEY_UNSIGNED_SECONDS)
+                        *(unsigned *) field = (unsigned) n;
+                else
+                        *(uint64_t *) field = n * USEC_PER_SEC;
                 return 0;
         }
         return -EINVAL;
+}
+
+/* The value as a file would have it. Caller frees; NULL on OOM. */
+static char *value_of(const Config *c, const Key *key) {
+        const void *field = (const char *) c + key->offset;
+
+        switch (key->type) {
+        case KEY_STRING:
+        case KEY_PATH:
+        case KEY_PATHS:
+        case KEY_RESTART:
+                return strdup(*(char *const *) field ?: "");
+        case KEY_LIST:
+                return strv_join(*(char **const *) field, "\n");
+        case KEY_BOOLEAN:
+                return strdup(*(const bool *) field ? "yes" : "no");
+        case KEY_UNSIGNED:
+        case KEY_UNSIGNED_SECONDS:
+                return format("%u", *(const unsigned *) field);
+        case KEY_UINT64:
+                return format("%" PRIu64, *(const uint64_t *) field);
+        case KEY_SECONDS:
+                return format("%" PRIu64, *(const uint64_t *) field / USEC_PER_SEC);
+        }
+        return NULL;
 }
 
 static int note_source(const Reader *r, size_t key, bool set) {
@@ -201,6 +226,53 @@ static int note_source(const Reader *r, size_t key, bool set) {
         return 0;
 }
 
+static bool has_all_words(const char *text, const char *words) {
+        for (const char *p = words + strspn(words, " "); *p; p += strcspn(p, " "), p += strspn(p, " ")) {
+                _cleanup_free_ char *word = format(" %.*s ", (int) strcspn(p, " "), p), *all = format(" %s ", text);
+
+                if (!word || !all || !strstr(all, word))
+                        return false;
+        }
+        return true;
+}
+
+/* A drop-in is there to replace values, and so is an empty assignment. But a second line in the same file is probably
+ * a mistake, and so are more paths anywhere: systemd would add those to the earlier ones. */
+static bool drops_value(const Reader *r, size_t key, const char *before, const char *after) {
+        const char *source = r->config->sources[key];
+
+        if (!source || keys[key].type == KEY_LIST || *after == '\0')
+                return false;
+        if (keys[key].type == KEY_PATHS)
+                return !has_all_words(after, before);
+        return !streq(before, after) && strncmp(source, r->path, strlen(r->path)) == 0 &&
+               source[strlen(r->path)] == ':';
+}
+
+/* Returns as set_key() does. */
+static int assign_key(Reader *r, size_t key, const char *value, const char **ret_wrong) {
+        _cleanup_free_ char *before = value_of(r->config, keys + key), *after = NULL;
+        int k;
+
+        if (!before)
+                return -ENOMEM;
+
+        k = set_key(r->config, keys + key, value, ret_wrong);
+        if (k < 0)
+                return k;
+
+        after = value_of(r->config, keys + key);
+        if (!after)
+                return -ENOMEM;
+
+        if (drops_value(r, key, before, after)) {
+                _cleanup_free_ char *what = format("%s= is repeated, and drops the value of ", keys[key].name);
+
+                note_problem(r, &r->warnings, what ?: keys[key].name, r->config->sources[key]);
+        }
+        return note_source(r, key, *value != '\0');
+}
+
 static int on_key(void *userdata, const char *section, const char *name, const char *value) {
         Reader *r = userdata;
         const char *wrong = NULL;
@@ -211,9 +283,7 @@ static int on_key(void *userdata, const char *section, const char *name, const c
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 if (strcasecmp(keys[i].section, section) != 0 || strcasecmp(keys[i].name, name) != 0)
                         continue;
-                k = set_key(r->config, &keys[i], value, &wrong);
-                if (k >= 0)
-                        k = note_source(r, i, *value != '\0');
+                k = assign_key(r, i, value, &wrong);
                 if (k == -ENOMEM)
                         r->error = k;
                 else if (k < 0 && keys[i].type == KEY_LIST) { /* the value may be secret */
@@ -234,10 +304,10 @@ static int on_key(void *userdata, const char *section, const char *name, const c
         return 1;
 }
 
-/* inih ends a value at " ;", but not at " #". */
+/* A comment begins with "#" or ";" after a space or tab. inih knows only the latter. */
 static void strip_comment(char *line) {
         for (char *p = line; *p; p++)
-                if ((*p == ' ' || *p == '\t') && p[1] == '#') {
+                if ((*p == ' ' || *p == '\t') && (p[1] == '#' || p[1] == ';')) {
                         *p = '\0';
                         return;
                 }
@@ -256,37 +326,80 @@ static int read_character(FILE *file) {
         return '\n';
 }
 
-static char *read_config_line(char *buffer, int size, void *stream) {
-        Reader *r = stream;
+/* Reads a line without its end, its indentation and its comment. Returns 0 at the end of the file, -E2BIG if the line
+ * does not fit, and -EILSEQ at a NUL byte. */
+static int read_physical_line(Reader *r, char *buffer, size_t size) {
         bool too_long = false;
         size_t n = 0;
         int c;
 
         c = read_character(r->file);
         if (c == EOF)
-                return NULL;
+                return 0;
         r->line++;
 
         for (; c != EOF && c != '\n'; c = read_character(r->file)) {
-                if (c == '\0') {
-                        note_problem(r, &r->errors, "the file has NUL bytes; if it is UTF-16, save it as UTF-8", "");
-                        return NULL;
-                }
-                too_long = n + 2 >= (size_t) size;
+                if (c == '\0')
+                        return -EILSEQ;
+                if (n == 0 && (c == ' ' || c == '\t'))
+                        continue;
+
+                too_long = n + 1 >= size;
                 if (!too_long)
                         buffer[n++] = (char) c;
+                if (n == strlen(BOM) && memcmp(buffer, BOM, n) == 0)
+                        n = 0;
         }
-        strcpy(buffer + n, "\n");
+        buffer[n] = '\0';
 
-        if (too_long) {
+        strip_comment(buffer);
+        return too_long && !strchr("#;", *buffer) ? -E2BIG : 1;
+}
+
+/* Joins a line that ends with a backslash to the next one that is no comment. Returns as read_physical_line() does. */
+static int read_logical_line(Reader *r, char *buffer, size_t size) {
+        for (size_t n = 0;;) {
+                int k;
+
+                if (n + 2 >= size)
+                        return -E2BIG;
+
+                buffer[n] = '\0';
+                k = read_physical_line(r, buffer + n, size - n);
+                if (k < 0)
+                        return k;
+                if (k == 0)
+                        return n > 0;
+                if (buffer[n] == '#' || buffer[n] == ';')
+                        continue;
+
+                n = strlen(buffer);
+                if (n == 0 || buffer[n - 1] != '\\')
+                        return 1;
+                buffer[n - 1] = ' ';
+        }
+}
+
+static char *read_config_line(char *buffer, int size, void *stream) {
+        Reader *r = stream;
+        int k;
+
+        k = read_logical_line(r, buffer, (size_t) size - 1);
+        if (k == -EILSEQ)
+                note_problem(r, &r->errors, "the file has NUL bytes; if it is UTF-16, save it as UTF-8", "");
+        if (k == 0 || k == -EILSEQ)
+                return NULL;
+        if (k < 0) {
                 note_problem(r, &r->errors, "the line is too long", "");
                 return strcpy(buffer, "\n");
         }
-        if ((*buffer == ' ' || *buffer == '\t') && !strchr("\r\n;#", buffer[strspn(buffer, " \t")])) {
-                note_problem(r, &r->errors, "the line begins with a space; remove it", "");
+
+        /* inih would report only the first such line, and miscount after lines that were joined or skipped here. */
+        if (*buffer != '\0' && !strpbrk(buffer, *buffer == '[' ? "]" : "=:")) {
+                note_problem(r, &r->errors, NO_ASSIGNMENT, "");
                 return strcpy(buffer, "\n");
         }
-        strip_comment(buffer);
+        strcpy(buffer + strlen(buffer), "\n");
         return buffer;
 }
 
@@ -302,11 +415,12 @@ static int read_one(Reader *r, const char *path, const char *text) {
         r->path = path;
         r->line = 0;
         line = ini_parse_stream(read_config_line, r, on_key, r);
+        if (line < 0)
+                return -ENOMEM;
         if (line > 0) { /* no handler returned 0, so it is a line inih could not split */
                 r->line = (unsigned) line;
-                note_problem(r, &r->errors, "the line is neither a [section] nor a Key=value", "");
-        } else if (line < 0)
-                return -ENOMEM;
+                note_problem(r, &r->errors, NO_ASSIGNMENT, "");
+        }
 
         r->file = NULL;
         r->path = NULL;
@@ -448,30 +562,6 @@ Config *config_free(Config *c) {
         }
         free(c->sources);
         free(c);
-        return NULL;
-}
-
-/* The value as a file would have it. Caller frees; NULL on OOM. */
-static char *value_of(const Config *c, const Key *key) {
-        const void *field = (const char *) c + key->offset;
-
-        switch (key->type) {
-        case KEY_STRING:
-        case KEY_PATH:
-        case KEY_PATHS:
-        case KEY_RESTART:
-                return strdup(*(char *const *) field ?: "");
-        case KEY_LIST:
-                return strv_join(*(char **const *) field, "\n");
-        case KEY_BOOLEAN:
-                return strdup(*(const bool *) field ? "yes" : "no");
-        case KEY_UNSIGNED:
-                return format("%u", *(const unsigned *) field);
-        case KEY_UINT64:
-                return format("%" PRIu64, *(const uint64_t *) field);
-        case KEY_SECONDS:
-                return format("%" PRIu64, *(const uint64_t *) field / USEC_PER_SEC);
-        }
         return NULL;
 }
 

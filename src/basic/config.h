@@ -59,8 +59,8 @@ typedef struct Config {
 } Config;
 
 /* Reads DIR/dhetcd.conf and its drop-ins; dir NULL: CONFIG_DIR. Files that are not there are no error. A value that
- * means nothing is -EINVAL, with file and line of each in *reterr; unknown sections and keys are only noted in
- * *ret_warnings (a string vector; NULL where there are none; may itself be NULL). */
+ * means nothing is -EINVAL, with file and line of each in *reterr; unknown sections and keys, and lines that drop an
+ * earlier value, are only noted in *ret_warnings (a string vector; NULL where there are none; may itself be NULL). */
 int config_load(const char *dir, Config **ret, char ***ret_warnings, char **reterr) _must_check_;
 /* As config_load(), as if the drop-in of that name had this text. */
 int config_load_with(const char *dir, const char *dropin, const char *text, Config **ret, char **reterr) _must_check_;
@@ -75,6 +75,3 @@ int config_each(const Config *c,
                 int (*callback)(void *userdata, const char *section, const char *name, const char *value,
                                 const char *source),
                 void *userdata) _must_check_;
-
-/* "yes", "no", "true", "false", "on", "off", "1", "0" -> 1 or 0; else -EINVAL. */
-int boolean_from_string(const char *s) _must_check_;

@@ -2,6 +2,7 @@
 basic_sources = files(
   'certificates.c',
   'config-lists.c',
+  'config-values.c',
   'config.c',
   'digest.c',
   'error.c',

@@ -3,6 +3,7 @@
 #include "test-util.h"
 
 #include "basic/config-lists.h"
+#include "basic/config-values.h"
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -256,6 +257,53 @@ static void test_lists_and_line_ends(void **state) {
         assert_null(strstr(why, "secret"));
 }
 
+static void test_values_as_for_systemd(void **state) {
+        static const struct {
+                const char *text;
+                uint64_t seconds;
+        } spans[] = {
+                { "90", 90 },     { "5min", 300 }, { "5 m", 300 },  { "1h 30min", 5400 }, { "1h30m15", 5415 },
+                { "1.5h", 5400 }, { ".5min", 30 }, { "1500ms", 2 }, { "2 days", 172800 }, { "1M", 2629800 },
+        };
+        static const char *const booleans[] = { "No", "Yes", "n", "Y", "FALSE", "True", "f", "t", "Off", "ON" };
+        uint64_t seconds;
+
+        for (size_t i = 0; i < ELEMENTSOF(spans); i++) {
+                assert_int_equal(seconds_from_string(spans[i].text, 1, 31622400, &seconds), 0);
+                assert_int_equal(seconds, spans[i].seconds);
+        }
+        for (size_t i = 0; i < ELEMENTSOF(booleans); i++)
+                assert_int_equal(boolean_from_string(booleans[i]), i % 2);
+}
+
+static void test_lines_as_for_systemd(void **state) {
+        _cleanup_(config_freep) Config *c = NULL;
+        _cleanup_strv_ char **warnings = NULL;
+
+        put("dhetcd.conf", "\xEF\xBB\xBF  [job]\n  RequireOdd = Yes\n\tStepTimeoutSec=5min\n# no continuation \\\n"
+                           "[ssh]\nConnectTimeoutSec=1min\n[scripts]\nWritePaths=/a\t/b\\\n# skipped\n  /c\\");
+        assert_int_equal(config_load(dir, &c, &warnings, NULL), 0);
+        assert_null(warnings);
+        assert_true(c->require_odd);
+        assert_int_equal(c->step_timeout_usec, 300 * USEC_PER_SEC);
+        assert_int_equal(c->ssh_connect_timeout_sec, 60);
+        assert_string_equal(c->script_write_paths, "/a /b /c");
+}
+
+static void test_dropped_value_is_noted(void **state) {
+        _cleanup_(config_freep) Config *c = NULL;
+        _cleanup_strv_ char **warnings = NULL;
+
+        put("dhetcd.conf", "[ssh]\nPort=1\nPort=2\nUser=a\nUser=\nUser=b\n[job]\nRequireOdd=on\nRequireOdd=yes\n"
+                           "[scripts]\nWritePaths=/a\nCopyPaths=/a\nAnswer=a => b\nAnswer=c => d\n");
+        put("dhetcd.conf.d/a.conf", "[ssh]\nPort=3\n[scripts]\nWritePaths=/ab\nCopyPaths=/b /a\n");
+        assert_int_equal(config_load(dir, &c, &warnings, NULL), 0);
+        assert_int_equal(strv_length(warnings), 2);
+        assert_true(strstr(warnings[0], "dhetcd.conf:3: Port= is repeated") && strstr(warnings[0], "dhetcd.conf:2"));
+        assert_true(strstr(warnings[1], "a.conf:4: WritePaths= is repeated") && strstr(warnings[1], "dhetcd.conf:11"));
+        assert_string_equal(c->script_write_paths, "/ab");
+}
+
 static void test_unknown_is_noted(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
@@ -287,7 +335,16 @@ static void test_wrong_values(void **state) {
                 { "[job]\nRestart=sometimes\n", ":2: ", "\"sometimes\"" },
                 { "[job]\n\n\nMoveDataAside=perhaps\n", ":4: ", "yes or no" },
                 { "[job]\nnonsense\n", ":2: ", "neither" },
-                { "[job]\nRequireOdd=yes\n  KeepJobs=3\n", ":3: ", "begins with a space" },
+                { "# a comment\n[job]\nKeepJobs=\\\n3\n[ssh\n", ":5: ", "neither" },
+                { "[job]\nStepTimeoutSec=5 minuten\n", ":2: ", "time span" },
+                { "[job]\nStepTimeoutSec=infinity\n", ":2: ", "time span" },
+                { "[job]\nStepTimeoutSec=1.2.3\n", ":2: ", "time span" },
+                { "[job]\nStepTimeoutSec=-5\n", ":2: ", "time span" },
+                { "[job]\nStepTimeoutSec=0min\n", ":2: ", "time span" },
+                { "[job]\nStepTimeoutSec=\n", ":2: ", "time span" },
+                { "[job]\nStepTimeoutSec=99999999999999999999y\n", ":2: ", "time span" },
+                { "[ssh]\nConnectTimeoutSec=1h 1s\n", ":2: ", "time span" },
+                { "[job]\nKeepDays=5d\n", ":2: ", "integer" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -346,6 +403,9 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_each, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_comment_after_a_value, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_lists_and_line_ends, setup, teardown),
+                cmocka_unit_test(test_values_as_for_systemd),
+                cmocka_unit_test_setup_teardown(test_lines_as_for_systemd, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_dropped_value_is_noted, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_unknown_is_noted, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_wrong_values, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_all_errors_are_told, setup, teardown),
