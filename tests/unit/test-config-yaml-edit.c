@@ -222,7 +222,7 @@ static void test_refused(void **state) {
                 const char *text, *key, *value;
                 int error;
         } cases[] = {
-                { "a: 1\na: 2\n", "a", "b", -EEXIST },
+                { "a: x\n<<: {a: y}\n", "a", "b", -EINVAL },
                 { "a: [1]\n", "a", "b", -EBADMSG },
                 { "a: {b: c}\n", "a", NULL, -EBADMSG },
                 { "a: [1\n", "a", "b", -EBADMSG },
@@ -331,12 +331,41 @@ static void test_mutations(void **state) {
         assert_true(edited > 1000);
 }
 
+static void test_lines_that_etcd_ignores(void **state) {
+        static const struct {
+                const char *text, *key, *value, *result;
+        } table[] = {
+                { "a: x\nb: 1\na: z\n", "a", "w", "a: x\nb: 1\na: w\n" },
+                { "a: x\nA: z\n", "a", "w", "a: w\nA: z\n" },
+                { "a: x\nb: 1\nA: v\na: z\n", "a", NULL, "b: 1\n" },
+                { "a: &old x\nb: *old\na: z\n", "a", NULL, "b: &old \"x\"\n" },
+                { "b: 1\nb: 2\n", "a", "w", "b: 1\nb: 2\na: w\n" },
+                { "b: 1\n---\na: z\n", "a", "w", "b: 1\na: w\n---\na: z\n" },
+                { "b: 1\n# the end\n", "a", "w", "b: 1\n# the end\na: w\n" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                const ConfigEdit one = { table[i].key, table[i].value };
+                _cleanup_free_ char *result = NULL, *why = NULL;
+                size_t size;
+
+                if (config_yaml_edit(table[i].text, strlen(table[i].text), &one, 1, &result, &size, &why) != 1)
+                        fail_msg("%s: %s", table[i].text, why ?: "unchanged");
+                assert_string_equal(result, table[i].result);
+        }
+}
+
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_values),  cmocka_unit_test(test_added_and_removed),
-                cmocka_unit_test(test_removed), cmocka_unit_test(test_plain),
-                cmocka_unit_test(test_refused), cmocka_unit_test(test_three_edits),
-                cmocka_unit_test(test_file),    cmocka_unit_test(test_mutations),
+                cmocka_unit_test(test_lines_that_etcd_ignores),
+                cmocka_unit_test(test_values),
+                cmocka_unit_test(test_added_and_removed),
+                cmocka_unit_test(test_removed),
+                cmocka_unit_test(test_plain),
+                cmocka_unit_test(test_refused),
+                cmocka_unit_test(test_three_edits),
+                cmocka_unit_test(test_file),
+                cmocka_unit_test(test_mutations),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

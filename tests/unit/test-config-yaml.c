@@ -46,23 +46,16 @@ static void test_parse_refuses(void **state) {
                 { "# nothing\n", -EBADMSG },
                 { "just text", -EBADMSG },
                 { "- a\n- b\n", -EBADMSG },
-                { "name: a\nname: b\n", -EEXIST },
-                { "name: a\n\"name\": b\n", -EEXIST },
-                { "client-transport-security:\n  cert-file: a\n  cert-file: b\n", -EEXIST },
-                { "name: a\nName: b\n", -EEXIST },
                 { "name: *a\n", -EBADMSG },
                 { "x: &a [*a]\n", -EBADMSG },
                 { "x: &a 1\nname: *a\n", -EBADMSG },
                 { "x: &a {}\n*a : b\n", -EBADMSG },
                 { "<<: a\n", -EBADMSG },
                 { "<<: [{a: b}, c]\n", -EBADMSG },
-                { "<<: {a: b}\n<<: {c: d}\n", -EEXIST },
-                { "name: a\n<<: {name: b}\n", -EBADMSG },
                 { "name: 12\n", -EBADMSG },
                 { "name: yes\n", -EBADMSG },
-                { "name: !!binary YQ==\n", -EBADMSG },
+                { "name: !!binary /w==\n", -EBADMSG },
                 { "x: !!int a\n", -EBADMSG },
-                { "name: a\n---\nname: b\n", -EBADMSG },
                 { "name: [a\n", -EBADMSG },
                 { "name: a: b\n", -EBADMSG },
                 { "\tname: a\n", -EBADMSG },
@@ -91,10 +84,6 @@ static void test_parse_refuses(void **state) {
         }
 
         assert_int_equal(config_yaml_parse("a\0b: c", 6, (ConfigYaml *[]){ NULL }, NULL), -EBADMSG);
-        assert_int_equal(config_yaml_parse("\xFF\xFE"
-                                           "a\0:\0 \0b\0",
-                                           10, (ConfigYaml *[]){ NULL }, NULL),
-                         -EBADMSG);
 }
 
 /* What etcd 3.5 reads of them was measured. */
@@ -252,11 +241,73 @@ static void test_cluster_entries(void **state) {
         assert_int_equal(cluster_entries_parse(many, (ClusterEntries *[]){ NULL }, NULL), -E2BIG);
 }
 
+/* Each name is the one that etcd 3.5.16 has started with. */
+static void test_read_as_etcd_does(void **state) {
+        static const struct {
+                const char *text, *name, *ignored;
+        } cases[] = {
+                { "name: a\nname: b\n", "b", "takes line 2, and ignores line 1" },
+                { "name: a\nx: y\n\"name\": b\n", "b", "takes line 3, and ignores line 1" },
+                { "name: a\nname: a\n", "a" },
+                { "name: a\nname:\n", NULL, "takes line 2" },
+                { "name: a\nName: b\n", "a", "takes line 1, and ignores line 2" },
+                { "Name: b\nNAME: c\n", "b", "takes line 1" },
+                { "Name: a\nname:\n", "a", "takes line 1" },
+                { "name: a\nx:\n  y: 1\n  y: 2\n", "a", "'y' is set twice" },
+                { "name: a\n---\n# nothing\n", "a" },
+                { "name: a\n---\nname: b\n", "a", "ends in line 2" },
+                { "name: a\n...\nname: b\n", "a", "ends in line 2" },
+                { "name: a\n---\n[ no YAML: {\n", "a", "ends in line 2" },
+                { "name: a\n<<: {name: b}\n", "b" },
+                { "<<: {name: b}\nname: a\n", "a" },
+                { "<<: {name: a}\n<<: {name: b}\n", "b" },
+                { "<<: [{name: a}, {name: b}]\n", "a" },
+                { "name: a\n\"<<\": b\n", "a" },
+                { "name: !!binary YQ==\n", "a" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+                _cleanup_free_ char *why = NULL;
+
+                if (config_yaml_parse(cases[i].text, strlen(cases[i].text), &c, &why) < 0)
+                        fail_msg("%s: %s", cases[i].text, why);
+                if (!streq(c->name, cases[i].name) || strv_length(c->ignored) != (cases[i].ignored ? 1U : 0U) ||
+                    (c->ignored && !strstr(c->ignored[0], cases[i].ignored)))
+                        fail_msg("%s: %s; %s", cases[i].text, c->name ?: "no name", c->ignored ? c->ignored[0] : "");
+        }
+}
+
+static void test_repeated_section_replaces(void **state) {
+        static const char text[] =
+                "client-transport-security:\n  cert-file: a\nclient-transport-security:\n  key-file: b\n";
+        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+
+        assert_int_equal(config_yaml_parse(text, strlen(text), &c, NULL), 0);
+        assert_null(c->client.cert_file);
+        assert_string_equal(c->client.key_file, "b");
+}
+
+static void test_utf16_is_only_read(void **state) {
+        static const char text[] = "\xFF\xFEn\0a\0m\0e\0:\0 \0a\0\n";
+        _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
+        _cleanup_free_ char *edited = NULL, *why = NULL;
+        size_t size;
+
+        assert_int_equal(config_yaml_parse(text, sizeof(text), &c, NULL), 0);
+        assert_string_equal(c->name, "a");
+        assert_int_equal(config_yaml_edit(text, sizeof(text), &(ConfigEdit){ "name", "b" }, 1, &edited, &size, &why),
+                         -EINVAL);
+        assert_non_null(strstr(why, "save it as UTF-8"));
+}
+
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_parse),           cmocka_unit_test(test_parse_refuses),
-                cmocka_unit_test(test_spellings),       cmocka_unit_test(test_expansion_limits),
-                cmocka_unit_test(test_shared_settings), cmocka_unit_test(test_cluster_entries),
+                cmocka_unit_test(test_read_as_etcd_does),  cmocka_unit_test(test_repeated_section_replaces),
+                cmocka_unit_test(test_utf16_is_only_read), cmocka_unit_test(test_parse),
+                cmocka_unit_test(test_parse_refuses),      cmocka_unit_test(test_spellings),
+                cmocka_unit_test(test_expansion_limits),   cmocka_unit_test(test_shared_settings),
+                cmocka_unit_test(test_cluster_entries),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* libyaml's marks count characters, not bytes, and do not count a byte order mark that its reader took off. So we take
- * it off ourselves, fix the encoding to UTF-8, and count lead bytes to get from characters to bytes. */
+ * it off ourselves, fix the encoding to UTF-8, and count lead bytes to get from characters to bytes.
+ *
+ * etcd reads the first document into maps, in which a later value replaces an earlier one. It turns the maps into JSON
+ * with sorted keys, and reads that without regard to case. So do we: the keys keep their case until fold_keys(). */
 
 #include "config-yaml-document.h"
 
 #include <ctype.h>
+#include <openssl/evp.h>
+#include <strings.h>
 #include <yaml.h>
 
 #include "basic/error.h"
@@ -16,6 +21,7 @@
 #define VALUES_MAX 4096U
 #define BOM "\xEF\xBB\xBF"
 #define MERGE "<<"
+#define IGNORED_MAX 8U
 
 DEFINE_CLEANUP(yaml_parser_t *, yaml_parser_delete)
 DEFINE_CLEANUP(yaml_event_t *, yaml_event_delete)
@@ -23,8 +29,10 @@ DEFINE_CLEANUP(yaml_event_t *, yaml_event_delete)
 /* A mapping or sequence that we are in. */
 typedef struct Level {
         json_t *container;
-        json_t *merged; /* the keys that came by "<<": the mapping's own ones, which follow, override them */
-        char *key;      /* read, its value still to come */
+        json_t *lines; /* { KEY: its line } of the mapping's own keys, without those that came by "<<" */
+        char *key;     /* read, its value still to come */
+        size_t key_line;
+        bool merges; /* that key is "<<" */
         char *anchor;
         size_t n_before; /* values before it */
 } Level;
@@ -46,7 +54,6 @@ typedef struct Builder {
         Anchor *anchors;
         size_t n_anchors;
         size_t n_values; /* every alias counts as all that it stands for */
-        size_t documents;
         size_t last_end; /* of the last event that has any text */
 } Builder;
 
@@ -56,9 +63,11 @@ YamlDocument *yaml_document_free(YamlDocument *d) {
         for (size_t i = 0; i < d->n; i++) {
                 free(d->entries[i].key);
                 free(d->entries[i].anchor);
+                json_decref(d->entries[i].anchored);
         }
         free(d->entries);
         json_decref(d->value);
+        strv_free(d->ignored);
         free(d);
         return NULL;
 }
@@ -66,7 +75,7 @@ YamlDocument *yaml_document_free(YamlDocument *d) {
 static void builder_done(Builder *b) {
         for (unsigned i = 0; i < b->depth; i++) {
                 json_decref(b->levels[i].container);
-                json_decref(b->levels[i].merged);
+                json_decref(b->levels[i].lines);
                 free(b->levels[i].key);
                 free(b->levels[i].anchor);
         }
@@ -112,7 +121,34 @@ static char quote_of(const yaml_event_t *event) {
         }
 }
 
+/* Takes the text, which may be NULL after a failed allocation. */
+static int note_ignored(Builder *b, char *owned_text) {
+        _cleanup_free_ char *text = owned_text;
+
+        if (!text)
+                return -ENOMEM;
+        if (strv_length(b->document->ignored) >= IGNORED_MAX)
+                return 0;
+        return strv_append(&b->document->ignored, text);
+}
+
 /* ---- values ---- */
+
+/* Decodes a value with the tag !!binary, which etcd reads as a string. Returns NULL unless that is UTF-8. */
+static json_t *decode_binary(const char *base64) {
+        _cleanup_free_ char *digits = calloc(1, strlen(base64) + 1), *text = calloc(1, strlen(base64) + 1);
+        size_t n = 0;
+
+        if (!digits || !text)
+                return NULL;
+
+        for (const char *p = base64; *p; p++)
+                if (*p != '\n' && *p != '\r')
+                        digits[n++] = *p;
+        if (EVP_DecodeBlock((unsigned char *) text, (unsigned char *) digits, (int) n) < 0)
+                return NULL;
+        return json_string(text);
+}
 
 static int read_scalar(const yaml_event_t *event, json_t **ret, char **reterr) {
         static const char standard[] = "tag:yaml.org,2002:";
@@ -122,8 +158,10 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, char **reterr) {
 
         if (memchr(text, '\0', event->data.scalar.length))
                 return bad_yaml(&event->start_mark, "a NUL character is not allowed", reterr);
-        if (streq(type, "binary"))
-                return bad_yaml(&event->start_mark, "write the value as text instead of !!binary", reterr);
+        if (streq(type, "binary")) {
+                *ret = decode_binary(text);
+                return *ret ? 0 : bad_yaml(&event->start_mark, "write the value as text instead of !!binary", reterr);
+        }
 
         text_wanted = tag ? !streq(type, "int") && !streq(type, "float") && !streq(type, "bool") && !streq(type, "null")
                           : quote_of(event) != 0;
@@ -168,12 +206,83 @@ static int read_alias(Builder *b, const yaml_event_t *event, json_t **ret, char 
                 entry->anchor = strdup(name);
                 if (!entry->anchor)
                         return -ENOMEM;
+                entry->anchored = json_incref(anchor->value);
                 entry->alias_start = byte_of(b, &event->start_mark);
                 entry->alias_end = byte_of(b, &event->end_mark);
         }
         b->n_values += anchor->n_values - 1;
         *ret = json_incref(anchor->value);
         return 0;
+}
+
+/* ---- the case of keys ---- */
+
+static json_t *fold_keys(json_t *value);
+
+static json_t *fold_list(json_t *list) {
+        _cleanup_json_ json_t *folded = json_array();
+        json_t *item;
+        size_t i;
+
+        json_array_foreach (list, i, item)
+                if (json_array_append_new(folded, fold_keys(item)) < 0)
+                        return NULL;
+        return TAKE_PTR(folded);
+}
+
+/* Of keys that differ only in case, the last in the order of bytes counts. An empty value replaces nothing, and two
+ * mappings are joined. */
+static int fold_member(json_t *folded, const char *key, json_t *value) {
+        _cleanup_json_ json_t *inner = fold_keys(value);
+        _cleanup_free_ char *lower = strdup(key);
+        json_t *present;
+
+        if (!inner || !lower)
+                return -ENOMEM;
+        for (char *p = lower; *p; p++)
+                *p = (char) tolower((unsigned char) *p);
+
+        present = json_object_get(folded, lower);
+        if (present && json_is_null(inner))
+                return 0;
+        if (json_is_object(present) && json_is_object(inner))
+                return json_object_update(present, inner) < 0 ? -ENOMEM : 0;
+        return json_object_set(folded, lower, inner) < 0 ? -ENOMEM : 0;
+}
+
+static int compare_keys(const void *a, const void *b) {
+        return strcmp(*(const char *const *) a, *(const char *const *) b);
+}
+
+/* Returns a copy whose keys are in lower case, and in the order of the file; NULL on OOM. */
+static json_t *fold_keys(json_t *value) {
+        _cleanup_json_ json_t *folded = NULL;
+        _cleanup_free_ const char **keys = NULL;
+        const char *key;
+        json_t *member;
+        size_t n = 0;
+
+        if (json_is_array(value))
+                return fold_list(value);
+        if (!json_is_object(value))
+                return json_incref(value);
+
+        folded = json_object();
+        keys = calloc(json_object_size(value) + 1, sizeof(char *));
+        if (!folded || !keys)
+                return NULL;
+
+        json_object_foreach (value, key, member) {
+                if (fold_member(folded, key, json_null()) < 0)
+                        return NULL;
+                keys[n++] = key;
+        }
+        qsort(keys, n, sizeof(char *), compare_keys);
+
+        for (size_t i = 0; i < n; i++)
+                if (fold_member(folded, keys[i], json_object_get(value, keys[i])) < 0)
+                        return NULL;
+        return TAKE_PTR(folded);
 }
 
 /* ---- mappings ---- */
@@ -218,64 +327,78 @@ static int take_key(Builder *b, const yaml_event_t *event, char **reterr) {
         level->key = strdup(json_string_value(value));
         if (!level->key)
                 return -ENOMEM;
-        for (char *p = level->key; *p; p++)
-                *p = (char) tolower((unsigned char) *p);
-        if (streq(level->key, MERGE)
-                    ? json_object_get(level->merged, MERGE) != NULL
-                    : json_object_get(level->container, level->key) && !json_object_get(level->merged, level->key))
-                return fail(reterr, -EEXIST, "line %zu: the key '%s' appears twice; remove one of them",
-                            event->start_mark.line + 1, level->key);
+        level->key_line = event->start_mark.line + 1;
+        level->merges = streq(level->key, MERGE) && quote_of(event) == 0;
         return b->depth == 1 ? add_yaml_entry(b, event, level->key) : 0;
 }
 
-/* A key that stands before "<<" and comes with it, too, is refused: YAML takes the first one, etcd 3.5 the other. */
-static int merge(Level *level, const json_t *from, const yaml_mark_t *mark, char **reterr) {
-        const char *key;
-        json_t *value;
-
+/* Contrary to YAML's rules, etcd lets a merged key replace one that stands before "<<". */
+static int merge(Level *level, json_t *from, const yaml_mark_t *mark, char **reterr) {
         if (!json_is_object(from))
                 return bad_yaml(mark, "'<<' must be followed by a mapping, or a list of them", reterr);
-        json_object_foreach ((json_t *) from, key, value) {
-                if (json_object_get(level->merged, key))
-                        continue;
-                if (json_object_get(level->container, key))
-                        return fail(reterr, -EBADMSG,
-                                    "line %zu: '<<' merges the key '%s', which is already set; move '<<' to the "
-                                    "beginning of its mapping",
-                                    mark->line + 1, key);
-                if (json_object_set(level->container, key, value) < 0 ||
-                    json_object_set_new(level->merged, key, json_true()) < 0)
-                        return -ENOMEM;
+        return json_object_update(level->container, from) < 0 ? -ENOMEM : 0;
+}
+
+/* In a list of mappings the first one counts. */
+static int merge_all(Level *level, json_t *from, const yaml_mark_t *mark, char **reterr) {
+        if (!json_is_array(from))
+                return merge(level, from, mark, reterr);
+
+        for (size_t i = json_array_size(from); i > 0; i--) {
+                int r = merge(level, json_array_get(from, i - 1), mark, reterr);
+                if (r < 0)
+                        return r;
         }
         return 0;
 }
 
-static int merge_all(Level *level, const json_t *from, const yaml_mark_t *mark, char **reterr) {
-        int r = json_is_array(from) ? 0 : merge(level, from, mark, reterr);
+/* Notes each earlier key of the mapping that is this one again, in any case, with another value. */
+static int note_repetitions(Builder *b, Level *level, const char *key, const json_t *value) {
+        const char *earlier;
+        json_t *line;
 
-        for (size_t i = 0; r >= 0 && i < json_array_size(from); i++)
-                r = merge(level, json_array_get(from, i), mark, reterr);
-        if (r >= 0 && json_object_set_new(level->merged, MERGE, json_true()) < 0)
-                return -ENOMEM;
-        return r;
+        json_object_foreach (level->lines, earlier, line) {
+                size_t first = (size_t) json_integer_value(line), second = level->key_line;
+                bool second_counts = strcmp(key, earlier) >= 0;
+                int r;
+
+                if (strcasecmp(earlier, key) != 0 || json_equal(json_object_get(level->container, earlier), value))
+                        continue;
+
+                /* An empty value replaces only that of the very same key. */
+                if (!streq(key, earlier) && json_is_null(json_object_get(level->container, earlier)))
+                        second_counts = true;
+                if (!streq(key, earlier) && json_is_null(value))
+                        second_counts = false;
+
+                r = note_ignored(b, format("'%s' is set twice; etcd takes line %zu, and ignores line %zu", SHORT(key),
+                                           second_counts ? second : first, second_counts ? first : second));
+                if (r < 0)
+                        return r;
+        }
+        return json_object_set_new(level->lines, key, json_integer((json_int_t) level->key_line)) < 0 ? -ENOMEM : 0;
 }
 
 /* A whole value goes to where it belongs. */
 static int put_value(Builder *b, json_t *value, const yaml_mark_t *mark, char **reterr) {
         Level *level = b->depth > 0 ? &b->levels[b->depth - 1] : NULL;
         _cleanup_free_ char *key = NULL;
+        int r;
 
         if (!level) {
-                b->document->value = json_incref(value);
-                return 0;
+                b->document->value = fold_keys(value);
+                return b->document->value ? 0 : -ENOMEM;
         }
         if (json_is_array(level->container))
                 return json_array_append(level->container, value) < 0 ? -ENOMEM : 0;
 
         key = TAKE_PTR(level->key);
-        if (streq(key, MERGE))
+        if (level->merges)
                 return merge_all(level, value, mark, reterr);
-        (void) json_object_del(level->merged, key);
+
+        r = note_repetitions(b, level, key, value);
+        if (r < 0)
+                return r;
         return json_object_set(level->container, key, value) < 0 ? -ENOMEM : 0;
 }
 
@@ -321,11 +444,11 @@ static int open_level(Builder *b, const yaml_event_t *event, char **reterr) {
         level = &b->levels[b->depth++];
         *level = (Level){
                 .container = mapping ? json_object() : json_array(),
-                .merged = json_object(),
+                .lines = json_object(),
                 .anchor = copy_or_null(anchor),
                 .n_before = b->n_values - 1,
         };
-        return level->container && level->merged && (!anchor || level->anchor) ? 0 : -ENOMEM;
+        return level->container && level->lines && (!anchor || level->anchor) ? 0 : -ENOMEM;
 }
 
 static int close_level(Builder *b, const yaml_event_t *event, char **reterr) {
@@ -335,7 +458,7 @@ static int close_level(Builder *b, const yaml_event_t *event, char **reterr) {
         YamlEntry *entry = current_entry(b);
         int r = 0;
 
-        json_decref(level->merged);
+        json_decref(level->lines);
         if (b->depth == 0)
                 b->document->end = byte_of(b, &event->start_mark);
         if (entry) /* The end of a block has no text, and its mark lies behind the comments of the next key. */
@@ -371,15 +494,11 @@ static int take_event(Builder *b, const yaml_event_t *event, char **reterr) {
         switch (event->type) {
         case YAML_STREAM_START_EVENT:
         case YAML_STREAM_END_EVENT:
-                return 0;
         case YAML_DOCUMENT_START_EVENT:
-                if (b->documents++ > 0)
-                        return bad_yaml(&event->start_mark, "a second document is not allowed", reterr);
                 return 0;
         case YAML_DOCUMENT_END_EVENT:
                 if (!b->document->flow)
-                        b->document->end =
-                                event->data.document_end.implicit ? b->bom + b->size : byte_of(b, &event->start_mark);
+                        b->document->end = byte_of(b, &event->start_mark);
                 return 0;
         case YAML_MAPPING_END_EVENT:
         case YAML_SEQUENCE_END_EVENT:
@@ -391,10 +510,29 @@ static int take_event(Builder *b, const yaml_event_t *event, char **reterr) {
         }
 }
 
-static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
-        bool end = false;
+/* etcd stops after the first document, so the rest need not even be YAML. */
+static int note_second_document(Builder *b, yaml_parser_t *parser, size_t line) {
+        for (;;) {
+                yaml_event_t event;
+                bool has_content, end;
 
-        while (!end) {
+                if (!yaml_parser_parse(parser, &event))
+                        break;
+                has_content = event.type == YAML_MAPPING_START_EVENT || event.type == YAML_SEQUENCE_START_EVENT ||
+                              (event.type == YAML_SCALAR_EVENT && event.data.scalar.length > 0);
+                end = event.type == YAML_STREAM_END_EVENT;
+                yaml_event_delete(&event);
+
+                if (end)
+                        return 0;
+                if (has_content)
+                        break;
+        }
+        return note_ignored(b, format("the document ends in line %zu, and etcd ignores the lines after it", line));
+}
+
+static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
+        for (;;) {
                 yaml_event_t event;
                 _cleanup_(yaml_event_deletep) _unused_ yaml_event_t *owner = NULL;
                 int r;
@@ -409,10 +547,11 @@ static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
                 r = take_event(b, &event, reterr);
                 if (r < 0)
                         return r;
-                end = event.type == YAML_STREAM_END_EVENT;
+                if (event.type == YAML_DOCUMENT_END_EVENT)
+                        return note_second_document(b, parser, event.start_mark.line + 1);
+                if (event.type == YAML_STREAM_END_EVENT)
+                        return fail(reterr, -EBADMSG, "the file has no keys");
         }
-
-        return b->document->value ? 0 : fail(reterr, -EBADMSG, "the file has no keys");
 }
 
 int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, char **reterr) {
@@ -429,7 +568,9 @@ int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, char 
         if (!d || !yaml_parser_initialize(&parser))
                 return -ENOMEM;
         owner = &parser;
-        yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
+        d->utf16 = size >= 2 && (memcmp(text, "\xFF\xFE", 2) == 0 || memcmp(text, "\xFE\xFF", 2) == 0);
+        if (!d->utf16)
+                yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
         yaml_parser_set_input_string(&parser, (const unsigned char *) b.text, b.size);
 
         b.document = d;
@@ -441,8 +582,10 @@ int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, char 
 }
 
 const YamlEntry *yaml_document_find(const YamlDocument *d, const char *key) {
+        const YamlEntry *found = NULL;
+
         for (size_t i = 0; i < d->n; i++)
-                if (streq(d->entries[i].key, key))
-                        return &d->entries[i];
-        return NULL;
+                if (strcasecmp(d->entries[i].key, key) == 0 && (!found || strcmp(d->entries[i].key, found->key) >= 0))
+                        found = &d->entries[i];
+        return found;
 }

@@ -198,12 +198,12 @@ static char *value_text(const ConfigEdit *edit, const json_t *wanted, char quote
 /* ---- the three changes; what is further behind is changed first, so that positions stay right ---- */
 
 /* Other values refer to this one: the first of them becomes the anchor. */
-static int move_anchor(Text *t, const YamlDocument *d, const YamlEntry *e) {
+static int move_anchor(Text *t, const YamlEntry *e) {
         _cleanup_free_ char *value = NULL, *text = NULL;
 
         if (!e->anchor)
                 return 0;
-        value = json_to_text(json_object_get(d->value, e->key), JSON_ENCODE_ANY);
+        value = json_to_text(e->anchored, JSON_ENCODE_ANY);
         text = value ? format("&%s %s", e->anchor, value) : NULL;
         return text ? splice(t, e->alias_start, e->alias_end, text) : -ENOMEM;
 }
@@ -236,7 +236,7 @@ static int replace_value(Text *t, const YamlDocument *d, const YamlEntry *e, con
         text = format("%s%s", before, value);
         if (!text)
                 return -ENOMEM;
-        r = move_anchor(t, d, e);
+        r = move_anchor(t, e);
         if (r >= 0 && e->quote == '|')
                 r = remove_block(t, e, &end);
         return r < 0 ? r : splice(t, start, end, text);
@@ -272,7 +272,7 @@ static int remove_member(Text *t, const YamlDocument *d, const YamlEntry *e) {
 /* Between the key's line and its value's there may be comments, which stay. */
 static int remove_key(Text *t, const YamlDocument *d, const YamlEntry *e) {
         size_t value_line = line_start(t, e->start, NULL), end = e->end;
-        int r = move_anchor(t, d, e);
+        int r = move_anchor(t, e);
 
         if (r >= 0 && d->flow)
                 return remove_member(t, d, e);
@@ -332,6 +332,30 @@ static int replace_whole(Text *t, const YamlDocument *d, const YamlEntry *e, con
 
 /* ---- one edit ---- */
 
+/* A key that stands several times goes everywhere: otherwise an earlier value would count again. */
+static int remove_everywhere(Text *t, const char *key) {
+        for (size_t before = SIZE_MAX;;) {
+                _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
+                const YamlEntry *e;
+                int r;
+
+                r = yaml_document_parse(t->data, t->size, &d, NULL);
+                if (r == -ENOMEM)
+                        return r;
+                if (r < 0 || d->n >= before) /* verify() refuses such a text */
+                        return 0;
+
+                e = yaml_document_find(d, key);
+                if (!e)
+                        return 0;
+
+                r = remove_key(t, d, e);
+                if (r < 0)
+                        return r;
+                before = d->n;
+        }
+}
+
 static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, const json_t *wanted, char **reterr) {
         const YamlEntry *e = yaml_document_find(d, edit->key);
         _cleanup_free_ char *value = NULL;
@@ -342,7 +366,7 @@ static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
                 return fail(reterr, -EBADMSG, "the value of '%s' is a list or a mapping; write it as \"%s: VALUE\"",
                             edit->key, edit->key);
         if (!wanted)
-                return e ? remove_key(t, d, e) : 0;
+                return remove_everywhere(t, edit->key);
         if (!e)
                 return d->flow ? add_member(t, d, edit, wanted) : add_line(t, d, edit, wanted);
         value = value_text(edit, wanted, e->quote, d->flow);
@@ -395,6 +419,9 @@ static int apply(Text *t, const ConfigEdit *edit, char **reterr) {
         present = json_object_get(d->value, edit->key);
         if (wanted ? json_equal(present, wanted) : !present)
                 return 0;
+        if (d->utf16)
+                return fail(reterr, -EINVAL, "the file is UTF-16, which dhetcd cannot edit; save it as UTF-8");
+
         r = change_key(t, d, edit, wanted, reterr);
         return r < 0 ? r : verify(t, d, edit, wanted, reterr);
 }

@@ -48,6 +48,7 @@ ConfigYaml *config_yaml_free(ConfigYaml *c) {
         free_strings(c, config_strings, ELEMENTSOF(config_strings));
         free_strings(&c->client, tls_strings, ELEMENTSOF(tls_strings));
         free_strings(&c->peer, tls_strings, ELEMENTSOF(tls_strings));
+        strv_free(c->ignored);
         free(c);
         return NULL;
 }
@@ -115,6 +116,7 @@ int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, char **re
         if (!c)
                 return -ENOMEM;
         c->strict_reconfig_check = true;
+        c->ignored = TAKE_PTR(d->ignored);
 
         r = read_string_fields(d->value, config_strings, ELEMENTSOF(config_strings), c, reterr);
         if (r >= 0)

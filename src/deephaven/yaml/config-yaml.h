@@ -24,14 +24,15 @@ typedef struct ConfigYaml {
         ConfigTls client, peer;     /* client-transport-security, peer-transport-security */
         bool strict_reconfig_check; /* true where absent: etcd's default */
         bool force_new_cluster;
+        char **ignored; /* a sentence for each of the first places whose value etcd drops */
 } ConfigYaml;
 
 ConfigYaml *config_yaml_free(ConfigYaml *c);
 DEFINE_CLEANUP(ConfigYaml *, config_yaml_free)
 
-/* Parses a document as etcd does: values may be spelled in any way that YAML allows, and may be aliases. Where etcd
- * would silently ignore something it is refused: a key that is there twice (-EEXIST), a second document. -EBADMSG for
- * what is not YAML, and for values that etcd would refuse. */
+/* Parses a document as etcd does: values may be spelled in any way that YAML allows, and may be aliases. Of a
+ * repeated key the last value counts, and a second document is ignored. -EBADMSG for what is not YAML, and for values
+ * that etcd would refuse. */
 int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, char **reterr) _must_check_;
 int config_yaml_read(const char *path, ConfigYaml **ret, char **reterr) _must_check_;
 
@@ -53,7 +54,8 @@ typedef struct ConfigEdit {
 /* Changes, adds and removes top-level keys; every other byte stays (comments, quotes, odd spacing, CRLF). A value that
  * means the same already is left as it is spelled. A new one is quoted in the style of the old one. A key that is not
  * there is added as the last line, or the last member of a {…}; to remove it again restores the text byte for byte.
- * The result is parsed again and compared before it is returned. -EBADMSG and -EEXIST as above, -EINVAL for edits that
+ * Of a repeated key, the value that counts is changed, and all are removed.
+ * The result is parsed again and compared before it is returned. -EBADMSG as above, -EINVAL for edits that
  * cannot be made. 1 when anything changed, 0 when the text is the same; *ret is set in both cases. */
 int config_yaml_edit(const char *text, size_t size, const ConfigEdit *edits, size_t n_edits, char **ret,
                      size_t *ret_size, char **reterr) _must_check_;
