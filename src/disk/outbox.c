@@ -24,28 +24,10 @@ DEFINE_RECORD(Notification, notification,
         FIELD_LIST(gone, finding_record, .empty = EMPTY_OMIT));
 /* clang-format on */
 
-/* As in systemd's EnvironmentFile=, blanks around the name and quotes are ignored, and the last line counts. */
-static bool sets_variable(const char *text, const char *name) {
-        bool set = false;
-
-        for (const char *p = text; *p; p += strcspn(p, "\r\n")) {
-                p += strspn(p, " \t\r\n");
-                if (strncmp(p, name, strlen(name)) != 0)
-                        continue;
-                p += strlen(name);
-                p += strspn(p, " \t");
-                if (*p == '=')
-                        set = strspn(p + 1, " \t\"'") < strcspn(p + 1, "\r\n");
-        }
-        return set;
-}
-
 bool outbox_has_recipient(void) {
-        _cleanup_free_ char *text = NULL;
+        _cleanup_(notify_conf_done) NotifyConf conf = {};
 
-        if (read_file(NOTIFY_CONF, TEXT_SIZE_MAX, /* follow= */ true, &text, NULL) < 0)
-                return false;
-        return sets_variable(text, "MAIL_TO") || sets_variable(text, "WEBHOOK");
+        return notify_conf_read(&conf) >= 0 && conf.has_recipient;
 }
 
 static int put_into(const char *dir, const char *name, const char *channel, const char *text) {

@@ -5,9 +5,9 @@
  * line is the subject, and NAME.webhook is JSON. FILE.error has the cause of the last failed delivery. A NAME that
  * ends in "-resolved" needs nobody's attention. */
 
+#include "notify-conf.h"
 #include "protocol/finding.h"
 
-#define NOTIFY_CONF "/etc/dhetcd/notify.conf"
 #define OUTBOX_UNIT "dhetcd-outbox.service" /* delivers all that waits */
 
 typedef struct Notification {

@@ -45,6 +45,7 @@ else
     'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/metrics.c'], [traits, txn, disk, systemd]],
     'monit-output' : [[], disk],
     'next-command' : [[], protocol],
+    'notify-conf' : [[], disk],
     'package' : [[], disk],
     'pager' : [['../../src/cli/pager.c'], basic],
     'plan' : [[], kinds],
