@@ -13,7 +13,7 @@
 int time_of_day_after(const char *text, uint64_t from, uint64_t *ret) {
         time_t now = (time_t) (from / USEC_PER_SEC), at;
         unsigned hour, minute, second = 0;
-        struct tm tm;
+        struct tm tm, tomorrow;
         int n = 0;
 
         if (strspn(text, "0123456789:") != strlen(text) ||
@@ -27,13 +27,13 @@ int time_of_day_after(const char *text, uint64_t from, uint64_t *ret) {
         tm.tm_min = (int) minute;
         tm.tm_sec = (int) second;
         tm.tm_isdst = -1;
+
+        /* mktime() moves a time that the clocks skip, in some zones by half an hour or into the next day. */
+        tomorrow = tm;
+        tomorrow.tm_mday++;
         at = mktime(&tm);
-        if (at != (time_t) -1 && at <= now) {
-                tm.tm_mday++;
-                tm.tm_hour = (int) hour;
-                tm.tm_isdst = -1;
-                at = mktime(&tm);
-        }
+        if (at != (time_t) -1 && at <= now)
+                at = mktime(&tomorrow);
         if (at == (time_t) -1)
                 return -EOVERFLOW;
         *ret = (uint64_t) at * USEC_PER_SEC;

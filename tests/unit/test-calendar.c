@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include <string.h>
+#include <time.h>
 
 #include "basic/process.h"
+#include "basic/time-of-day.h"
 #include "disk/calendar.h"
 #include "test-util.h"
 
@@ -52,6 +54,16 @@ static void test_zones_that_equal_utc(void **state) {
         assert_int_equal(dates[0], 1795831200 * SEC);
 }
 
+/* On 2026-10-04 the clocks of this zone, as on Lord Howe Island, skip from 02:00 to 02:30. */
+static void test_until_after_a_skipped_time(void **state) {
+        uint64_t until;
+
+        assert_int_equal(setenv("TZ", "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0", 1), 0);
+        tzset();
+        assert_int_equal(time_of_day_after("02:15", 1791075600 * SEC /* 12:00 that day */, &until), 0);
+        assert_int_equal(until, (1791075600 + 14 * 3600 + 15 * 60) * SEC);
+}
+
 static void test_dates(void **state) {
         _cleanup_free_ char *help = NULL;
         uint64_t dates[3];
@@ -86,6 +98,7 @@ static void test_fixed_date(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = { cmocka_unit_test(test_parse), cmocka_unit_test(test_zones_that_equal_utc),
+                                            cmocka_unit_test(test_until_after_a_skipped_time),
                                             cmocka_unit_test(test_dates), cmocka_unit_test(test_fixed_date) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
