@@ -82,8 +82,8 @@ host's findings with the same ID.
 	the name, peer URL or token is not the member's; _strict-reconfig-check_ is off; _force-new-cluster_ is on. _initial-cluster_ is not judged
 	while a voter's peer URL is in doubt.
 
-*settings-differ*
-	A shared key of config.yaml, or a file that it names, differs from that of most members.
+*settings-differ*, *setting-ignored*
+	A shared key of config.yaml, or a file that it names, differs from most members'; a repeated or misspelled line of a configuration file has no effect.
 
 *learner-state-new*, *learner-data-left*
 	A learner has _initial-cluster-state: new_; a learner has never started, but has data.

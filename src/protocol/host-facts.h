@@ -178,9 +178,10 @@ typedef struct HostFacts {
                 bool proved;
                 bool nightly; /* dhetcd-backup.timer is enabled */
         } backup;
-        const NightFacts *nights; /* NULL from dhetcd 1.1 */
-        int64_t etcd_uid;         /* of unit.user */
-        OwnerFacts *data_owners;  /* one entry of each owner */
+        char *const *ignored_settings; /* "PATH…: CAUSE" for config.yaml, dhetcd.conf and notify.conf */
+        const NightFacts *nights;      /* NULL from dhetcd 1.1 */
+        int64_t etcd_uid;              /* of unit.user */
+        OwnerFacts *data_owners;       /* one entry of each owner */
         size_t n_data_owners;
         struct {
                 int64_t uid, gid; /* of /var/lib/etcd/dh */

@@ -188,9 +188,22 @@ static int send_test_message(char **reterr) {
         return outbox_withdraw("test", reterr);
 }
 
+/* Returns whether notify.conf has a setting without effect. */
+static bool print_ignored_settings(void) {
+        _cleanup_(notify_conf_done) NotifyConf conf = {};
+
+        if (notify_conf_read(&conf) < 0)
+                return false;
+
+        STRV_FOREACH (line, conf.ignored)
+                fprintf(stderr, "dhetcd: warning: %s\n", *line);
+        return conf.ignored;
+}
+
 static int test_notification(void) {
         _cleanup_free_ char *why = NULL;
         Waiting *waiting;
+        bool some_ignored;
         int r;
 
         if (args.host || args.fix) {
@@ -198,6 +211,7 @@ static int test_notification(void) {
                 return EXIT_USAGE;
         }
 
+        some_ignored = print_ignored_settings();
         waiting = waiting_begin("Sending a test message");
         r = send_test_message(&why);
         waiting_end(waiting);
@@ -209,7 +223,8 @@ static int test_notification(void) {
         }
         if (args.json != JSON_OFF)
                 return print_json_string("event", "test");
-        puts("The test message was handed over for every recipient in " NOTIFY_CONF ". Check that it arrives.");
+        printf("The test message was handed over for every recipient in " NOTIFY_CONF "%s. Check that it arrives.\n",
+               some_ignored ? " whose line counts" : "");
         return EXIT_DONE;
 }
 

@@ -265,6 +265,23 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
         return add_schedules(bus, &facts->pool, nights);
 }
 
+static void add_ignored_settings(HostFacts *facts, const ConfigYaml *yaml) {
+        _cleanup_(notify_conf_done) NotifyConf notify = {};
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_strv_ char **all = NULL;
+
+        (void) (config_load(NULL, &config, &all, NULL) < 0);
+        (void) (notify_conf_read(&notify) < 0);
+        STRV_FOREACH (line, notify.ignored)
+                (void) (strv_append(&all, *line) < 0);
+        STRV_FOREACH (line, yaml ? yaml->ignored : NULL) {
+                _cleanup_free_ char *text = format(DH_ETCD_CONFIG ": %s", *line);
+
+                (void) (text && strv_append(&all, text) < 0);
+        }
+        facts->ignored_settings = pool_texts(&facts->pool, all);
+}
+
 int examine_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
@@ -282,6 +299,7 @@ int examine_run(const Call *c, json_t **ret, char **reterr) {
         add_open_jobs(&facts);
         add_data_owners(&facts, config);
         add_data_parent(&facts);
+        add_ignored_settings(&facts, config);
         r = add_nights(c->bus, &facts, &backups);
         if (r < 0)
                 return r;

@@ -241,6 +241,15 @@ void check_config_force(Examiner *e, const ViewHost *h) {
         finding_command(f, h->address, "sed -i '/^force-new-cluster:/d' %s", DH_ETCD_CONFIG);
 }
 
+void check_settings_ignored(Examiner *e, const ViewHost *h) {
+        STRV_FOREACH (line, h->facts.ignored_settings) {
+                _cleanup_free_ char *path = strndup(*line, strcspn(*line, ":"));
+                Finding *f = finding_add(e, h->address, *line, "%s", *line);
+
+                finding_command(f, h->address, "cat -n %s # correct it by hand", shell_word(path, "FILE"));
+        }
+}
+
 /* ---- shared settings ---- */
 
 static bool is_new_node(const ViewHost *h) {

@@ -21,6 +21,7 @@ bool client_is_served_by(const View *v, const ClientResult *client, const ViewHo
 bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *client);
 
 /* config.c */
+HostCheck check_settings_ignored;
 HostCheck check_config_strict, check_config_force, check_member_settings, check_new_node_settings;
 MemberCheck check_config_unusable, check_peer_url, check_config_list, check_config_state, check_config_own,
         check_settings_unknown;

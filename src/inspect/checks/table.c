@@ -178,6 +178,8 @@ const Check checks[] = {
           "Members have different settings", .host = check_member_settings },
         { "settings-differ",      "warning", { _, R, N, _, _, _, _, _, _, _, _, _ }, -EUCLEAN,
           "A new node does not have the members' settings", .host = check_new_node_settings },
+        { "setting-ignored",      "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
+          "A line of a configuration file has no effect", .host = check_settings_ignored },
         { "certificate-ends",     "warning", { W, _, _, _, _, _, _, _, W, _, _, _ }, -EKEYEXPIRED,
           "A certificate expires soon", .host = check_certificate_expires },
         { "package-stale",        "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -EUCLEAN,
