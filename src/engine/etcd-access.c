@@ -130,6 +130,8 @@ static int fetch_certificate(Work *w, const char *name, char **reterr) {
         r = list_of_member(&facts, &list, reterr);
         if (r < 0)
                 return r;
+        if (list.n == 0 && facts.config_error)
+                return fail(reterr, -ENOKEY, "%s: %s", host, facts.config_error);
         if (list.n == 0)
                 return fail(reterr, -ENOKEY, "%s reports no certificate", host);
         return add_trusted(w, &list, reterr);
