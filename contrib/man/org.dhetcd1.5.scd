@@ -50,8 +50,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 "backup": *reason* (s), "nightly" or "export"
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
-	Returns what *StartJob* would do: *cluster*, *nodes*, *refused*, *cause* (or null) and *hazards*. Unless the job would be refused, it also returns
-	*steps*, *seconds*, *outage_seconds* and *members_after*.
+	Returns what *StartJob* would do: *cluster*, *nodes*, *refused*, *cause* (or null), *hazards*, and as *remarks* the hazards that need
+	no action. Unless the job would be refused, it also returns *steps*, *seconds*, *outage_seconds* and *members_after*.
 
 *Probe*() → (_s_ json)
 	Returns the members and their status as *cluster*, or *error* if this host has no root client. The result also has *cluster_id*,

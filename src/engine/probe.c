@@ -38,7 +38,7 @@ static void warn_of_locks(Work *w) {
 static void warn_of_version(Work *w, const ClusterStatus *cluster) {
         FOREACH_ITEM (member, cluster, members)
                 if (member->figures && member->figures->version) /* the checks ensure that all have one minor version */
-                        return version_hazards(member->figures->version, w->reporter.warnings);
+                        return version_hazards(member->figures->version, w->reporter.warnings, w->reporter.remarks);
 }
 
 /* Only the hosts themselves can tell whether two members are really apart. */
@@ -107,7 +107,7 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
 static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         _cleanup_(forecast_done) Forecast forecast = {};
-        _cleanup_strv_ char **hazards = NULL;
+        _cleanup_strv_ char **hazards = NULL, **remarks = NULL;
         _cleanup_free_ char *why = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         Problem problem = {};
@@ -121,6 +121,10 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 if (strv_append(&hazards, json_string_value(json_array_get(w->reporter.warnings, i))) < 0)
                         return -ENOMEM;
 
+        for (size_t i = 0; i < json_array_size(w->reporter.remarks); i++)
+                if (strv_append(&remarks, json_string_value(json_array_get(w->reporter.remarks, i))) < 0)
+                        return -ENOMEM;
+
         *ret = plan_answer_write(&(PlanAnswer){
                 .cluster = cluster.members ? &cluster : NULL,
                 .forecast = r < 0 ? NULL : &forecast,
@@ -129,6 +133,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .next = problem.next,
                 .nodes = request->nodes,
                 .hazards = hazards,
+                .remarks = remarks,
         });
         return *ret ? 0 : -ENOMEM;
 }

@@ -16,6 +16,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 void reporter_done(Reporter *reporter) {
         json_decref(reporter->warnings);
+        json_decref(reporter->remarks);
         json_decref(reporter->logged);
         free(reporter->waits_for);
 }
@@ -55,6 +56,8 @@ void work_event(Work *w, EventKind kind, int priority, const Host *h, const char
         else if (event_is_warning(kind)) { /* a probe writes nothing to the journal */
                 pthread_mutex_lock(&lock);
                 (void) json_array_append_new(w->reporter.warnings, json_string(text ?: fmt));
+                if (priority >= LOG_INFO)
+                        (void) json_array_append_new(w->reporter.remarks, json_string(text ?: fmt));
                 pthread_mutex_unlock(&lock);
         }
 }

@@ -15,6 +15,7 @@ typedef struct Reporter {
         char *waits_for;     /* the text of work_waits(), first logged at waits_since; owned */
         uint64_t waits_since;
         json_t *warnings; /* of a probe, which writes nothing to the journal; else NULL; owned */
+        json_t *remarks;  /* those of the warnings that ask nothing of the reader; owned */
 } Reporter;
 
 void reporter_done(Reporter *reporter);

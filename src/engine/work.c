@@ -92,8 +92,9 @@ int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, in
 
         w->cancel_fd = w->stop_fd = cancel_fd;
         w->reporter.warnings = json_array();
+        w->reporter.remarks = json_array();
         w->dir = strdup(dir);
-        if (!w->reporter.warnings || !w->dir)
+        if (!w->reporter.warnings || !w->reporter.remarks || !w->dir)
                 return -ENOMEM;
 
         r = load_order(w, &(JobRecord){ .order = *order }, lookup, "the request", reterr);

@@ -13,25 +13,30 @@ static unsigned version_number(const char *version) {
 static const struct {
         unsigned from, before; /* versions */
         const char *text;
+        bool avoided;
 } hazards[] = {
         { V(3, 0, 0), V(3, 4, 24),
           "etcd can promote a learner that never started, and lose its quorum (fixed in 3.4.24); dhetcd queries the "
-          "learner right before the promotion" },
+          "learner right before the promotion",
+          .avoided = true },
         { V(3, 5, 0), V(3, 5, 7),
           "etcd can promote a learner that never started, and lose its quorum (fixed in 3.5.7); dhetcd queries the "
-          "learner right before the promotion" },
+          "learner right before the promotion",
+          .avoided = true },
         { V(3, 0, 0), V(3, 5, 0),
           "with authentication on, a promotion that is sent to a follower times out (etcd#20757, never fixed in 3.4); "
-          "dhetcd sends it to the leader" },
+          "dhetcd sends it to the leader",
+          .avoided = true },
         { V(3, 5, 0), V(3, 5, 28),
           "with authentication on, a promotion that is sent to a follower times out (etcd#20757, fixed in 3.5.28); "
-          "dhetcd sends it to the leader" },
+          "dhetcd sends it to the leader",
+          .avoided = true },
         { V(3, 5, 1), V(3, 5, 20),
           "promotions are not written to the v3 store (etcd#19557, etcd#20793), so etcd may not start after an upgrade "
           "to 3.6; upgrade to the newest 3.5 first" },
 };
 
-void version_hazards(const char *version, json_t *list) {
+void version_hazards(const char *version, json_t *list, json_t *avoided) {
         unsigned number = version_number(version);
 
         for (size_t i = 0; i < ELEMENTSOF(hazards); i++)
@@ -39,5 +44,7 @@ void version_hazards(const char *version, json_t *list) {
                         _cleanup_free_ char *text = format("etcd %s: %s", version, hazards[i].text);
 
                         (void) json_array_append_new(list, json_string(text ?: hazards[i].text));
+                        if (avoided && hazards[i].avoided)
+                                (void) json_array_append_new(avoided, json_string(text ?: hazards[i].text));
                 }
 }

@@ -58,7 +58,8 @@ DEFINE_RECORD(PlanAnswer, plan_answer,
         FIELD_RECORD(next, next_commands, .flat = true),
         FIELD(cause, .empty = EMPTY_NULL),
         FIELD(nodes, .required = true),
-        FIELD(hazards));
+        FIELD(hazards),
+        FIELD(remarks));
 /* clang-format on */
 
 bool probe_failure_receive(const json_t *answer, ProbeFailure *ret) {

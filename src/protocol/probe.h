@@ -96,5 +96,6 @@ typedef struct PlanAnswer {
         NextCommands next;
         char *const *nodes;
         char *const *hazards;
+        char *const *remarks; /* those of the hazards that ask nothing of the reader, and are not printed */
 } PlanAnswer;
 DECLARE_RECORD(PlanAnswer, plan_answer);

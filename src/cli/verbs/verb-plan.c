@@ -141,8 +141,11 @@ static int print_planned_steps(const PlanAnswer *v) {
         return k;
 }
 
-static void print_hazards(char *const *hazards) {
-        STRV_FOREACH (text, hazards) {
+static void print_hazards(const PlanAnswer *v) {
+        STRV_FOREACH (text, v->hazards) {
+                if (strv_contains(v->remarks, *text))
+                        continue;
+
                 printf("%sNote:%s ", colour_on(1, COLOUR_YELLOW), colour_off(1));
                 print_clean(stdout, *text);
                 putchar('\n');
@@ -179,7 +182,7 @@ static int print_plan(const char *kind, const PlanAnswer *v, const char *running
         putchar('\n');
         if (k == EXIT_DONE && !v->refused)
                 k = print_planned_steps(v);
-        print_hazards(v->hazards);
+        print_hazards(v);
         if (*running)
                 printf("Job %s is running, so this one would %s.\n", running,
                        would_wait(kind) ? "wait for its turn" : "be refused (exit code 75)");
@@ -236,7 +239,7 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
 
         /* A schedule shows no plan, so the installer's warnings would be seen only at night. */
         if (args.installer_dir && args.json == JSON_OFF && !args.quiet)
-                print_hazards(plan.hazards);
+                print_hazards(&plan);
         return EXIT_DONE;
 }
 

@@ -126,7 +126,7 @@ void check_version_hazards(Examiner *e) {
         if (!usual)
                 return;
 
-        version_hazards(version_of(usual), texts);
+        version_hazards(version_of(usual), texts, /* avoided= */ NULL);
         json_array_foreach (texts, i, text)
                 finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL,
                                 "etcd --version # nothing to do now; upgrade etcd when possible");
