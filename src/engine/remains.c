@@ -44,6 +44,29 @@ static void add_data_of_host(const Work *w, const Host *h, Tasks *remains) {
         }
 }
 
+/* The files come last, and the last place of the list counts those that do not fit. */
+static void add_kept_files(Work *w, Tasks *remains) {
+        size_t left = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                left += strv_length(h->kept_files);
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                STRV_FOREACH (path, h->kept_files) {
+                        if (left > 1 && remains->n + 1 == TASKS_MAX)
+                                return add_remainder(
+                                        remains, "file",
+                                        format("%zu more files were not rolled back. On each host, see", left),
+                                        format("journalctl -p warning DHETCD_JOB=%s", w->job));
+
+                        add_remainder(remains, "file",
+                                      format("%s on %s was not rolled back, because somebody else may have changed it",
+                                             *path, h->address),
+                                      /* command= */ NULL);
+                        left--;
+                }
+}
+
 void remains_note(Work *w) {
         _cleanup_(tasks_done) Tasks remains = {};
 
@@ -53,11 +76,6 @@ void remains_note(Work *w) {
         (void) (query_hosts(w, refresh_facts, /* userdata= */ NULL) < 0);
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 add_data_of_host(w, h, &remains);
-                STRV_FOREACH (path, h->kept_files)
-                        add_remainder(&remains, "file",
-                                      format("%s on %s was not rolled back, because somebody else may have changed it",
-                                             *path, h->address),
-                                      /* command= */ NULL);
                 if (host_is_lost(h))
                         add_remainder(&remains, "host",
                                       format("The job has gone on without %s, so that host may be out of date. Once it "
@@ -65,6 +83,7 @@ void remains_note(Work *w) {
                                              h->address),
                                       strdup("dhetcd doctor"));
         }
+        add_kept_files(w, &remains);
 
         if (remains.n > 0 || NOTES(w, job_notes).n_remains > 0)
                 (void) (NOTE_LIST(w, job_notes, remains, remains.items, remains.n, NULL) < 0);

@@ -5,6 +5,7 @@
 
 #include "snapshot.h"
 
+#include <limits.h>
 #include <string.h>
 
 #include "basic/fs.h"
@@ -172,4 +173,32 @@ int snapshot_compare(const char *path, char ***ret_differences, char **reterr) {
                 return r;
         *ret_differences = TAKE_PTR(differences);
         return count;
+}
+
+int snapshot_add_changed(const char *path, char ***paths, char **reterr) {
+        _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
+        _cleanup_strv_ char **roots = NULL;
+        size_t at[2] = { 0, 0 };
+        const TreeEntry *a, *b;
+        int r;
+
+        r = snapshot_load(path, &then, &roots, reterr);
+        if (r < 0)
+                return r;
+
+        r = tree_read("", roots, NULL, &now, reterr);
+        if (r < 0)
+                return r;
+
+        while (strv_length(*paths) < SENTENCES_MAX && tree_next(then, now, at, &a, &b)) {
+                _cleanup_free_ char *shown = NULL;
+
+                if (!what_differs(a, b) || strv_contains(*paths, (a ?: b)->path))
+                        continue;
+
+                shown = text_limit((a ?: b)->path, PATH_MAX, /* printable= */ true);
+                if (!shown || strv_append(paths, shown) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
 }

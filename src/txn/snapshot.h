@@ -81,6 +81,9 @@ int snapshot_list(const char *dir, bool made, char ***ret, char **reterr) _must_
  * Returns the number of differences. */
 int snapshot_compare(const char *path, char ***ret_differences, char **reterr) _must_check_;
 
+/* Appends the files and links that now differ from the snapshot in more than their time, unless *paths has them. */
+int snapshot_add_changed(const char *path, char ***paths, char **reterr) _must_check_;
+
 /* What differs between two snapshots, folders and times left out: [ { "what": "new", "removed", or what of them differs
  * ("content", "owner", …), "paths": [ s ], "diff": s | null } ]. Files that differ alike are one entry. Contents are
  * read, and compared line by line, of files with one of the names `shown` alone. */

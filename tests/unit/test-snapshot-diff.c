@@ -26,6 +26,24 @@ static void test_diff(void **state) {
         assert_int_equal(snapshot_diff(in_store("job-1.first"), in_store("job-1.none"), shown, &list, &why), -ENOENT);
 }
 
+static void test_changed_since(void **state) {
+        _cleanup_strv_ char **paths = NULL;
+        char digest[DIGEST_HEX_SIZE];
+
+        put("lone", "a\n", 0600, 7);
+        put("tree/edited", "a\n", 0600, 7);
+        put("tree/touched", "a\n", 0600, 7);
+        take("job-1.first", digest);
+        put("lone", "b\n", 0600, 7);
+        put("tree/edited", "b\n", 0600, 7);
+        put("tree/touched", "a\n", 0600, 7);
+
+        assert_int_equal(strv_append(&paths, lone), 0);
+        assert_int_equal(snapshot_add_changed(in_store("job-1.first"), &paths, NULL), 0);
+        assert_int_equal(strv_length(paths), 2);
+        assert_string_equal(paths[1], at("tree/edited"));
+}
+
 /* Neighbours that share only their old or only their new content get a diff of their own. */
 static void test_alike(void **state) {
         static const char *const shown[] = { "1", "2", "3", "4", NULL };
@@ -53,7 +71,7 @@ static void test_alike(void **state) {
 }
 
 int main(void) {
-        const struct CMUnitTest tests[] = { test(test_diff), test(test_alike) };
+        const struct CMUnitTest tests[] = { test(test_diff), test(test_changed_since), test(test_alike) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

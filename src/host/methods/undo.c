@@ -191,6 +191,15 @@ static int undo_files_only(const Call *c, char ***kept, char **reterr) {
         return changed > 0;
 }
 
+/* Somebody may have changed a file that the job has not touched. The undo is complete even if this look fails. */
+static void add_changes_of_others(const Call *c, const char *first, char ***kept) {
+        size_t known = strv_length(*kept);
+
+        (void) (snapshot_add_changed(first, kept, NULL) < 0);
+        if (*kept)
+                stage_log_kept(c, *kept + known);
+}
+
 /* 1: something was changed. */
 static int undo_since(const Call *c, const char *first, char ***kept, char **reterr) {
         _cleanup_(snapshot_note_done) SnapshotNote before = {};
@@ -215,6 +224,8 @@ static int undo_since(const Call *c, const char *first, char ***kept, char **ret
         r = check_restored(c, &before, moved > 0, reterr);
         if (r < 0)
                 return r;
+
+        add_changes_of_others(c, first, kept);
 
         r = call_forget_notes(c, reterr); /* what is done there from now on is not this job's */
         if (r < 0)
