@@ -7,10 +7,9 @@
 #include "account-deephaven.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
+#include "command-purpose.h"
 #include "kinds/kinds.h"
 #include "protocol/next-command.h"
-
-#define PURPOSE_SHOWN_MAX 100U /* a longer purpose is omitted, since the job's text has it */
 
 static bool has_state(const JobView *view, JobState state) {
         return streq(view->record.state, job_state_to_string(state));
@@ -219,24 +218,10 @@ static int add_task(JobView *view, const char *label, const LeftTask *task) {
         return job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
-/* Returns how much of a command's purpose is shown behind the command. A last word that only leads to the command, as
- * in "see" or "To find the process, run", is left out. */
-static int purpose_length(const char *purpose) {
-        const char *last_word = purpose ? strrchr(purpose, ' ') : NULL;
-
-        if (!last_word || strlen(purpose) > PURPOSE_SHOWN_MAX)
-                return 0;
-        if (!streq(last_word, " run") && !streq(last_word, " see"))
-                return (int) strlen(purpose);
-        if (last_word > purpose && last_word[-1] == ',')
-                last_word--;
-        return (int) (last_word - purpose);
-}
-
 /* The purpose becomes a shell comment, so that the command can be pasted with it. A purpose of one word, such as "see",
  * is omitted. */
 static int add_command(JobView *view, const NextCommand *next) {
-        int length = purpose_length(next->text);
+        int length = command_purpose_length(next->text);
         _cleanup_free_ char *where = next->host ? format("on %s: ", next->host) : strdup("");
 
         if (!where)

@@ -5,6 +5,7 @@ dhetcdd_sources = files(
   'dhetcdd.c',
   'history-import.c',
   'history-list.c',
+  'command-purpose.c',
   'job-account.c',
   'job-policy.c',
   'job-queue.c',
