@@ -7,11 +7,11 @@ dhetcd-monitor, dhetcd-doctor.timer, notify.conf - notifications and metrics of 
 # RECIPIENTS
 
 _/etc/dhetcd/notify.conf_ has the format of systemd's *EnvironmentFile=*. If a URL has a secret, let only root read the file.
-*dhetcd doctor --test-notification* sends a test message.
+*dhetcd doctor --test-notification* sends a test message, and names lines without effect: of a repeated setting only the last counts.
 
 *MAIL_TO=*
 	Addresses for *sendmail*(8), separated by commas or spaces. A name before an address in angle brackets is ignored. A job's mail has the
-	host's name and the job's headline as its subject, and *dhetcd show* and *dhetcd cluster* as its body.
+	host's name and the job's headline as its subject, and *dhetcd show --brief*, the warnings of a success and *dhetcd cluster* as its body.
 
 *WEBHOOK=*
 	One URL to which *curl*(1) posts JSON. Its *text* is for people. A job is sent as *dhetcd show* prints it. Any other
@@ -37,8 +37,8 @@ Mail and webhook include the last lines of a failed vendor's script, which may h
 
 *dhetcd-doctor.timer*, *dhetcd-doctor.service*
 	Run *dhetcd-doctor*(1) every hour. One message names the errors and warnings that have appeared or gone since the last
-	message. An unreachable host's findings do not count as gone. While a job runs, everything but a split is reported one run
-	later. A doctor that cannot run is reported as _doctor-failed_. Each host with the timer sends its own messages.
+	message. An unreachable host's findings do not count as gone. While a job runs, all findings except a split wait for the next
+	run. A doctor that cannot run is reported as _doctor-failed_. Each host with the timer sends its own messages.
 
 *dhetcd-outbox.timer*, *dhetcd-outbox.service*
 	A message waits in _/var/lib/dhetcd/outbox_, or on a full disk in _/run/dhetcd/outbox_, until sendmail has accepted it or the
@@ -88,7 +88,7 @@ Alert rules are in _/usr/share/dhetcd/prometheus/dhetcd.rules.yml_.
 
 *dhetcd_last_good_backup_timestamp_seconds*, *dhetcd_last_verified_backup_timestamp_seconds*
 	The time of the newest backup on this host, by any job, that has not failed a verification; and of the newest that has
-	passed one. Data that a restore has replaced counts as neither, and a nightly backup whose keys fell is not good.
+	passed one. Data that a restore has replaced counts as neither, and a nightly backup that has lost half of the keys is not good.
 
 *dhetcd_last_job_id_info{job_id,kind,state}*, *dhetcd_last_job_info{job,kind,state}*, *dhetcd_last_job_success*
 	The job that ended last, and whether it succeeded (1) or not (0). Prefer the first metric, because Prometheus renames the label _job_

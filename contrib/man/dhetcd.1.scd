@@ -362,6 +362,9 @@ These options apply to *renew*.
 *--file=*_FILE_, *--role=*_ROLE_, *--host-key=*_KEY_, *--all-roles*, *--dry-run*
 	With *cnf*: see *dhetcd-install*(1).
 
+*--brief*
+	With *show*: omit the changed files, and the steps and details of a success.
+
 *--fix*, *--test-notification*
 	With *doctor*: repair what is safe to repair; as root, only send a test message.
 

@@ -56,6 +56,7 @@ typedef struct Args {
         bool all_roles;              /* cnf remove */
         char **roles;                /* of new nodes in cluster.cnf */
         bool dry_run;
+        bool brief;                 /* show */
         const char *package, *mail; /* setup */
         bool nights;
         const char *export; /* backup: the file, or "-" */

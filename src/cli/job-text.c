@@ -115,33 +115,41 @@ static void print_result(const JobView *job, JobField on_field, void *userdata) 
                 on_field(userdata, "Before that", record->own_end->text);
 }
 
-void job_fields(const JobView *job, JobField on_field, void *userdata) {
+static void print_fields(const JobView *job, bool brief, JobField on_field, void *userdata) {
         const RecordedEnd *end =
                 job->record.own_end ?: &(RecordedEnd){ .text = job->record.text, .ended_usec = job->record.ended_usec };
         const Requester requester = job_order_requester(&job->record.order);
         const struct {
                 const char *name;
                 char *value; /* owned */
+                bool detail;
         } fields[] = {
-
                 { "Unreadable", streq(job->record.state, "unreadable") ? NULL : copy_or_null(job->unreadable) },
-                { "Nodes", strv_join(job->record.order.nodes, " ") },
+                { "Nodes", strv_join(job->record.order.nodes, " "), .detail = true },
                 { "Requested by", requester_to_string(&requester) },
                 { "Taken over by", requester_to_string(job->record.taken_over_by ?: &(Requester){}) },
                 { "Done by dhetcd", copy_or_null(job->release) },
-                { "Queued", time_to_string(job->record.order.queued_usec, TIME_ZONE) },
+                { "Queued", time_to_string(job->record.order.queued_usec, TIME_ZONE), .detail = true },
                 { "Ended", time_to_string(end->ended_usec, TIME_ZONE) },
-                { "Options", options_to_string(job->record.order.options) },
-                { "Cluster ID", copy_or_null(job->cluster_id) },
-                { "Members before", members_to_string(job, /* after= */ false) },
-                { "Members after", members_to_string(job, /* after= */ true) },
+                { "Options", options_to_string(job->record.order.options), .detail = true },
+                { "Cluster ID", copy_or_null(job->cluster_id), .detail = true },
+                { "Members before", members_to_string(job, /* after= */ false), .detail = true },
+                { "Members after", members_to_string(job, /* after= */ true), .detail = true },
         };
 
         print_result(job, on_field, userdata);
         for (size_t i = 0; i < ELEMENTSOF(fields); i++) {
-                if (fields[i].value && *fields[i].value)
+                if (fields[i].value && *fields[i].value && !(brief && fields[i].detail))
                         on_field(userdata, fields[i].name, fields[i].value);
                 free(fields[i].value);
         }
         job_rollbacks(job, on_field, userdata);
+}
+
+void job_fields(const JobView *job, JobField on_field, void *userdata) {
+        print_fields(job, /* brief= */ false, on_field, userdata);
+}
+
+void job_brief_fields(const JobView *job, JobField on_field, void *userdata) {
+        print_fields(job, /* brief= */ true, on_field, userdata);
 }

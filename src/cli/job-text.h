@@ -18,3 +18,6 @@ char *job_host(const JobView *job, const char *address);
 /* Of those fields, only what the job has left for the operator. */
 void job_left_to_do(const JobView *job, JobField on_field, void *userdata);
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata);
+
+/* As job_fields(), without the request's details and the members. */
+void job_brief_fields(const JobView *job, JobField on_field, void *userdata);

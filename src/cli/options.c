@@ -55,6 +55,8 @@ static const Option own_options[] = {
         { "test-notification", "doctor", NULL, "Only send a test message to the recipients in notify.conf",
           .set = &args.test_notification },
         { "verify", "backup", NULL, "Test a backup (default: the newest) in a throwaway etcd", .set = &args.verify },
+        { "brief", "show", NULL, "Omit the changed files, and the steps of a job that has succeeded",
+          .set = &args.brief },
         { "fix", "doctor", NULL, "Fix what is safe to fix, as one job", .set = &args.fix },
         { "yes", "setup trust rollback", NULL, "Do not ask for confirmation", .set = &args.yes,
           .kinds = KINDS_CONFIRMED },

@@ -118,9 +118,17 @@ int verb_show(int argc, char **argv) {
         }
         print_field(NULL, "Job", argv[1]);
         printf("%14s: %s%s%s\n", "State", colour_on(1, word_colour(state, COLOUR_NONE)), state, colour_off(1));
+        if (args.brief && streq(state, "succeeded")) {
+                job_brief_fields(&job, print_field, NULL);
+                if (args.legend)
+                        printf("%14s: dhetcd show %s\n", "Details", argv[1]);
+                return EXIT_DONE;
+        }
+
         job_fields(&job, print_field, NULL);
         print_job_steps(&job);
-        print_changes(&job, changes);
+        if (!args.brief)
+                print_changes(&job, changes);
         if (args.legend && job.host)
                 printf("\nThis host's part: journalctl DHETCD_JOB=%s. The full log is on the job's host.\n", argv[1]);
         else if (args.legend)
