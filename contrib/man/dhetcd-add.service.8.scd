@@ -11,7 +11,7 @@ systemctl start dhetcd-add@_ADDRESS_...
 # DESCRIPTION
 
 The unit asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for the job's end. An IPv6 address needs
-no escaping. The exit status is that of *dhetcd*(1). The unit's journal has the job's steps and its account.
+no escaping. The exit status is that of *dhetcd*(1). The unit's journal has who asked, the job's steps, its account and its outcome.
 
 *systemctl start*
 	returns when the job has ended, and fails if the node was not added.
@@ -38,8 +38,8 @@ This is one job: either both nodes are added or neither, and stopping one unit c
 *dhetcd-scheduled@*_ADDRESS_*.service*, which has all nodes and options of the schedule.
 
 Every date gets exactly one job. At boot and every 5 minutes, *dhetcd-schedules.service* starts the service for a date that has passed
-without a job. A late job runs only while the window of *--until* is open; without a window, only within a minute and not after a boot. In
-the first 5 minutes after a boot, the job waits until the checks pass, for at most half of the remaining window.
+without a job. A late job runs only before the time of *--until*. Without *--until* it may be one minute late, unless the host was off. In
+the first 5 minutes after a boot, the job waits until the checks pass, for at most half of the time that is left.
 
 Otherwise the date is missed. It is also missed if the timer is stopped or masked, or has been given another date. A missed date becomes a
 refused job that names the cause; several missed dates share one. The doctor reports _schedule-missed_ until the schedule is removed or made

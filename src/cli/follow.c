@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
+#include <systemd/sd-journal.h>
 
 #include "basic/error.h"
 #include "basic/event.h"
@@ -170,9 +171,12 @@ static void print_before_end(Follow *f) {
         free(TAKE_PTR(f->account));
 }
 
-/* The unit's own journal gets the steps. The output of scripts stays in the job's journal. */
+/* The unit's own journal gets the request, which names who asked, and the steps. The output of scripts stays in the
+ * job's journal. */
 static void repeat_in_unit(const JournalLine *l) {
-        if (l->step_count == 0 || l->priority > LOG_INFO || l->of_systemd ||
+        bool is_request = streq(l->message_id, event_message_id(EVENT_JOB_QUEUED));
+
+        if ((l->step_count == 0 && !is_request) || l->priority > LOG_INFO || l->of_systemd ||
             streq(l->message_id, event_message_id(EVENT_SCRIPT_OUTPUT)) ||
             streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)))
                 return;
@@ -470,8 +474,10 @@ static int print_end(Follow *f) {
                 return state_exit_code(f->end);
         }
 
-        /* "systemctl status" shows ten entries of the journal, however many lines they have. */
+        /* "systemctl status" shows ten entries of the journal, however many lines they have. On a terminal it cuts long
+         * entries, and has about 40 columns for a line, so the outcome gets a short entry of its own. */
         log_event(EVENT_JOB_ACCOUNT, LOG_INFO, NULL, "%s", text ?: end);
+        (void) sd_journal_print(LOG_INFO, "Job %s: %s", f->job, f->end);
         (void) sd_notifyf(0, "STATUS=%s", end);
         return state_exit_code(f->end);
 }

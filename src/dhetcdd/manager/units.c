@@ -28,18 +28,31 @@ static int worker_message(sd_bus *bus, const char *what, const char *id, Transie
         return transient_unit_message(bus, &u, ret);
 }
 
+/* systemd logs the description when it starts the unit, so the unit's journal names who asked. */
+static char *describe_run(const Job *j) {
+        _cleanup_free_ char *what = job_title(j->kind, j->nodes);
+        _cleanup_free_ char *who = requester_to_string(j->audit.requested_by ?: &(Requester){});
+
+        if (!what)
+                return NULL;
+        if (!who)
+                return format("%s (job %s)", what, j->id);
+        return format("%s (job %s), requested by %s", what, j->id, who);
+}
+
 static char *describe_unit(const Job *j, const char *verb) {
         _cleanup_free_ char *what = NULL;
 
-        if (streq(verb, "run")) {
-                what = job_title(j->kind, j->nodes);
-                return what ? format("%s (job %s)", what, j->id) : NULL;
-        }
+        if (streq(verb, "run"))
+                return describe_run(j);
 
         what = job_phrase(j->kind->noun, j->nodes);
         if (!what)
                 return NULL;
-        return format("%s the %s (job %s)", streq(verb, "revert") ? "Rolling back" : "Recovering", what, j->id);
+        if (streq(verb, "revert"))
+                return format("Rolling back the %s (job %s)%s%s", what, j->id, j->why_revert ? ", " : "",
+                              j->why_revert ?: "");
+        return format("Recovering the %s (job %s)", what, j->id);
 }
 
 int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message **ret) {
