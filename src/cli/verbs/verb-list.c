@@ -11,7 +11,7 @@
 static const Column columns[] = {
         { "JOB", "job" },
         { "STATE", "state" },
-        { "KIND", "kind", .spare = true },
+        { "KIND", "kind" },
         { "PLACE", "place", .right = true, .spare = true },
         { "ENDED OR QUEUED", "when", CELL_TIME, .spare = true },
         { "NODES", "nodes" },
