@@ -26,8 +26,8 @@ and passwords and is not encrypted, so only root may export.
 steps; other backups have only the first.
 
 *save*
-	Waits while another member makes the nightly backup. The job ends here if another host's backup is verified, copied, less than 12 hours
-	old, and newer than this host's last run. Otherwise it saves a backup.
+	Waits while another member makes the nightly backup. If another host has verified and copied a backup since this host's last
+	run, and within 12 hours, the job ends here. Otherwise it saves a backup.
 
 *prove*
 	Verifies the backup. If that fails, the job fails, and neither copies the backup nor prunes a verified one. If the backup has at most half of
@@ -45,8 +45,8 @@ steps; other backups have only the first.
 # REASONS AND RETENTION
 
 *nightly*
-	A host keeps the newest *KeepBackups=* verified ones, the last of each of as many days, and the last of each of *KeepWeeks=* weeks. Only
-	days and weeks with a backup count. Unverified backups are counted separately.
+	A host keeps the newest *KeepBackups=* verified backups, one backup a day for *KeepBackups=* days, and one a week for *KeepWeeks=*
+	weeks. Days and weeks without a backup do not count. Unverified backups are counted separately.
 
 *manual*, *export*
 	Made by *dhetcd backup*, and for *--export*. A host keeps *KeepBackups=* of each, however old.
@@ -57,13 +57,13 @@ steps; other backups have only the first.
 *replaced*
 	The data that a restore has replaced. It is removed with the job's record, and never counts as the last good backup.
 
-A host's newest verified backup is never pruned, nor is a backup with another configuration ID. Such a backup, or one dated more than a day
-ahead, never counts as the newest.
+A host's newest verified backup is never pruned, nor is a backup of another installation (with another configuration ID). Another
+installation's backup never counts as the newest, nor does one dated more than a day ahead.
 
 # THE LIST
 
-*--list* asks this host and the members in its _config.yaml_; etcd need not run. Hosts that do not answer are named on standard error. Until
-a backup is verified, its revision and number of keys are those from just before it was made. A user without *org.dhetcd1.inspect* sees only
+*--list* asks this host and the members in its _config.yaml_; etcd need not run. Hosts that do not answer are named on standard error. For
+an unverified backup, the revision and the number of keys were read just before it was saved. A user without *org.dhetcd1.inspect* sees only
 what this host's jobs have recorded.
 
 # VERIFICATION

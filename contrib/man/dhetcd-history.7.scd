@@ -36,13 +36,13 @@ A job that leaves out a member gives it an order, and the plan says so:
 
 The host carries out the order only if all of this is known to be true at that moment:
 
-. The history comes from the host's own installation: back to an entry or a member that the host knows, each change of members keeps a member
-  or a node that the members were adding.
-. The host's data is that member's: etcd's WAL has the cluster ID and the member ID that the job recorded. If a job without a quorum recorded
+. The history is not a clone's. It leads back to an entry or a member that the host knows, and no later entry
+  replaces all members, except by a node that they were adding.
+. The host's data belongs to the member that the order names: etcd's WAL has the cluster ID and the member ID that the job recorded. If a job without a quorum recorded
   only the cluster ID, the host's _initial-cluster_ must name a member that stayed. No IDs are needed while the host has the lock of that job,
   or of a stuck job that was ended by it.
 . The cluster that gave the order has a quorum, and its member list agrees. Until that cluster answers, the order waits.
-. The order was neither carried out nor found not to apply before. Both the host and the cluster remember that.
+. The order is still open: neither the host nor the cluster has recorded it as done or as obsolete.
 
 The host then logs *MEMBER_STOPPED* or *HOST_RESTORED*, and sends a notification. Both name the job, who requested it, and the commands that
 undo the order. One of these, *dhetcd-host put-back* _JOB_ _STEP_, puts back the files that nobody has changed since.
@@ -56,8 +56,8 @@ A former member's clients get no later changes; run the installer for them. To s
 
 # JOBS THAT WERE INTERRUPTED
 
-Every call that changes a host names the entry on which its job builds. A host that has a later entry refuses the call. So a job that is
-recovered after a boot ends without acting if the history has gone on without it. A machine that is reverted to the middle of such a job only
+Every call that changes a host names the entry on which its job builds. A host that has a later entry refuses the call. So if other jobs
+have changed the cluster since a crash, the interrupted job ends without acting. A machine that is reverted to the middle of such a job only
 drops the job's lock; a block of etcd's start stays.
 
 After a boot, a restore waits for all of its members, since an unreachable one may have ended it. If one is permanently lost, run *dhetcd
@@ -69,9 +69,9 @@ The members that a rescue or restore has left out can form the old cluster again
 cluster is in use. These are the signs:
 
 - It has an entry of its own.
-- One of its members has had a quorum after a boot, while no member of the new cluster could pass on the history.
+- One of its members has booted and had a quorum before the new cluster could tell it of the change.
 - One of its members has a quorum, and has answered clients for more than 30 seconds.
-- A majority of its members had run for that long before etcd made one of them exit; see below.
+- A majority of its members had run for 30 seconds before etcd made one of them exit; see below.
 
 While one of those members runs but does not answer, dhetcd decides nothing, and asks again.
 
@@ -92,11 +92,11 @@ So if you have changed the members by hand, and a firewall also hides their clie
 To continue with the old members while the rescued one is off, first run *dhetcd remove* for it on their side. After that, the rescued
 member may exit in the same way when it starts.
 
-A restore or rescue by hand gives no order, nor does one whose entry was lost. The doctor on an old member still finds both sides, by cluster
+A restore or rescue gives no order if it was done by hand, or if its entry was lost. The doctor on an old member still finds both sides, by cluster
 IDs and member lists, and *abandon* works.
 
-One case leaves no sign. A side was cut off during the rescue, ran on without a boot or a job, and lost its quorum or restarted just before
-the sides met. That side is stopped, and its data is kept.
+One cluster in use shows no sign: it was cut off during the rescue, ran on without a boot or a job, and lost its quorum or restarted
+just before the sides met. It is stopped, and its data is kept.
 
 # CLONES
 
@@ -122,7 +122,7 @@ _/var/lib/dhetcd/history.jsonl.ID_
 	An earlier history, such as that of an abandoned side or a clone.
 
 _/var/lib/dhetcd/history-state.json_
-	What only this host knows: whether it has to catch up, which hosts it has heard of, and which are on another side. If this file is damaged,
+	What only this host knows: whether it has to catch up, which hosts have answered, and which belong to the other side of a split. If this file is damaged,
 	rename only this file.
 
 _/var/lib/dhetcd/renewal.tgz_

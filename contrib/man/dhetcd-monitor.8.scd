@@ -10,8 +10,8 @@ _/etc/dhetcd/notify.conf_ has the format of systemd's *EnvironmentFile=*. If a U
 *dhetcd doctor --test-notification* sends a test message, and names lines without effect: of a repeated setting only the last counts.
 
 *MAIL_TO=*
-	Addresses for *sendmail*(8), separated by commas or spaces. A name before an address in angle brackets is ignored. A job's mail has the
-	host's name and the job's headline as its subject, and *dhetcd show --brief*, the warnings of a success and *dhetcd cluster* as its body.
+	Addresses for *sendmail*(8), separated by commas or spaces. A name before an address in angle brackets is ignored. A job's mail has
+	*dhetcd show --brief*, the warnings of a success, and *dhetcd cluster*; its subject is the host and the job's headline.
 
 *WEBHOOK=*
 	One URL to which *curl*(1) posts JSON. Its *text* is for people. A job is sent as *dhetcd show* prints it. Any other
@@ -44,7 +44,7 @@ Mail and webhook include the last lines of a failed vendor's script, which may h
 	A message waits in _/var/lib/dhetcd/outbox_, or on a full disk in _/run/dhetcd/outbox_, until sendmail has accepted it or the
 	webhook has answered with a status of 2xx. A failed delivery is the finding _notification-failed_, and is tried again every
 	5 minutes for 7 days, whatever Retry-After says. Mail and webhook do not wait for each other. The timer need not be enabled.
-	dhetcd does not learn what becomes of a mail after sendmail has accepted it.
+	dhetcd does not see a bounce.
 
 The two units that run sendmail have no sandbox, and leave its children running.
 

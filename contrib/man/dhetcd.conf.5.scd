@@ -80,13 +80,13 @@ login shell before the connection is established is ignored.
 	How long a job may wait in the queue. Default: 86400.
 
 *MoveDataAside=*
-	_yes_ or _no_: as *--move-data-aside* of *dhetcd*(1). Default: no.
+	As *--move-data-aside* of *dhetcd*(1). Default: no.
 
 *RequireOdd=*
-	_yes_ or _no_: as *--require-odd* of *dhetcd*(1). Default: no.
+	As *--require-odd* of *dhetcd*(1). Default: no.
 
 *EarlyElection=*
-	_yes_ or _no_: whether the only member of a cluster is told to elect itself at once when a job restarts it. That shortens the
+	Whether the only member of a cluster is told to elect itself at once when a job restarts it. That shortens the
 	outage by 1 to 2 seconds, but does not use etcd's public API; see *trust-new-ca* in *dhetcd-steps*(7). Default: no.
 
 *KeepJobs=*, *KeepDays=*
@@ -141,13 +141,13 @@ login shell before the connection is established is ignored.
 	discarded. Default: none.
 
 *WritableByOthers=*
-	_yes_ or _no_: whether the vendor's scripts may be owned by, or writable by, users other than root. The scripts run as root, so
+	Whether the vendor's scripts may be owned by, or writable by, users other than root. The scripts run as root, so
 	whoever can write to _install_, _bin_ or _lib_ below _/usr/illumon/latest_ can become root. With _no_, such a host is
 	refused before anything is changed. Set _yes_ if you accept that, for example because DH_ADMIN_USER owns the installation
 	and may run these scripts with *sudo* anyway. Default: no.
 
 *LoginEnvironment=*
-	_yes_ or _no_: whether the scripts get the variables of root's login on their host: those of _/etc/environment_, and those
+	Whether the scripts get the variables of root's login on their host: those of _/etc/environment_, and those
 	that root's login shell exports. That shell runs interactively in the script's sandbox; if it fails or takes 5
 	seconds, it runs again non-interactively. _pam_env.conf_ is not read, *TMPDIR* is not passed on, and no variable is logged. The installer gets
 	the login of its own account. Default: yes.
