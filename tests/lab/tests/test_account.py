@@ -81,6 +81,11 @@ class Account(LabCase):
                 with self.subTest(place=name, words=words):
                     self.assertIn(flat(words), flat(text))
 
+        if unit:
+            self.assertIn("requested by ", places["unit"])
+            narrow = self.sh(f"COLUMNS=80 script -qec 'systemctl status --no-pager {unit}' /dev/null", check=False)
+            self.assertIn(f"Job {job}: {state}", [line.strip().split("]: ")[-1] for line in narrow.splitlines()])
+
         head, _, body = places["mail"].partition("\n\n")
         self.assertRegex(head, rf"(?m)^(?=.{{1,78}}$)Subject: dh1: Job {job} {subject}")
         first_screen = flat(body[:80 * 24])
@@ -112,6 +117,12 @@ class Account(LabCase):
     def test_4_success(self):
         places = self.check(self.start(address(2)), f"dhetcd-add@{address(2)}", "succeeded", "is done", "no writes")
         self.assertIn("promote", places["unit"])
+        body = places["mail"].partition("\n\n")[2]
+        self.assertLessEqual(len(body.splitlines()), 24, body)
+        self.assertIn("Warning: The job leaves 2 members, an even number", body)
+        self.assertNotIn("config.yaml", body)
+        self.assertIn("config.yaml", places["show"])
+        self.assertIn("requested by ", self.sh(f"journalctl -u dhetcd-job-{self.newest_job()['job']}"))
 
     def test_5_stuck(self):
         unit = f"dhetcd-add@{address(3)}"
