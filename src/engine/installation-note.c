@@ -41,7 +41,8 @@ static int describe_unfinished(Work *w, bool ask_etcd, Pool **pool, UnfinishedIn
         if (r < 0)
                 return r;
 
-        ret->host = elsewhere ? w->taken_over_from : NULL;
+        if (elsewhere && !ret->host)
+                ret->host = w->taken_over_from;
         return 0;
 }
 

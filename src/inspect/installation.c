@@ -92,6 +92,23 @@ static char *command_to_grow(const char *dir, char *const *nodes, Pool **pool) {
         return words ? pool_format(pool, "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(dir), words) : NULL;
 }
 
+static bool names_this_host(char *const *addresses) {
+        STRV_FOREACH (address, addresses)
+                if (address_is_local(*address) > 0)
+                        return true;
+        return false;
+}
+
+/* A host cannot add itself. Once it is a member, the installer's last run is what remains. */
+static int advise_addition_by_member(char *const *newcomers, const char *member, Pool **pool,
+                                     UnfinishedInstallation *ret) {
+        _cleanup_free_ char *words = strv_join(newcomers, " ");
+
+        ret->finish = words ? pool_format(pool, "dhetcd add %s", words) : NULL;
+        ret->host = pool_strdup(pool, member);
+        return ret->finish && ret->host ? 0 : -ENOMEM;
+}
+
 int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, char *const *members, Pool **pool,
                           UnfinishedInstallation *ret) {
         const char *install = pool_format(pool, "dhetcd install --installer-dir=%s", SHELL_QUOTED(run->dir));
@@ -112,6 +129,9 @@ int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, 
         r = list_newcomers(run, hosts, members, &newcomers);
         if (r < 0 || !newcomers)
                 return r;
+
+        if (names_this_host(newcomers))
+                return advise_addition_by_member(newcomers, members[0], pool, ret);
 
         removal = cnf_command("remove", run->dir, newcomers);
         if (!removal)

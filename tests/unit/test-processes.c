@@ -88,6 +88,16 @@ static void test_patience(void **state) {
         }
 }
 
+static void test_stopped_configuration_server(void **state) {
+        const DeephavenFacts runs = HOST("a", RUNS("configuration_server"), STOPPED("x")),
+                             stopped = HOST("a", STOPPED("configuration_server")),
+                             starts = HOST("a", STARTS("configuration_server"), STOPPED("x"));
+
+        assert_true(configuration_server_was_stopped(&runs, &stopped, 1));
+        assert_false(configuration_server_was_stopped(&runs, &starts, 1));
+        assert_false(configuration_server_was_stopped(&stopped, &stopped, 1));
+}
+
 static void test_versions(void **state) {
         static const struct {
                 DeephavenFacts before, now;
@@ -134,7 +144,7 @@ int main(void) {
                 cmocka_unit_test(test_as_before), cmocka_unit_test(test_configuration_server_comes_first),
                 cmocka_unit_test(test_silence),   cmocka_unit_test(test_host_outside_is_named),
                 cmocka_unit_test(test_patience),  cmocka_unit_test(test_versions),
-                cmocka_unit_test(test_outdated),
+                cmocka_unit_test(test_outdated),  cmocka_unit_test(test_stopped_configuration_server),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

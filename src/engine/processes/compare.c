@@ -40,6 +40,18 @@ uint64_t processes_patience(const DeephavenFacts *before, const DeephavenFacts *
         return longest;
 }
 
+bool configuration_server_was_stopped(const DeephavenFacts *before, const DeephavenFacts *now, size_t n) {
+        for (size_t i = 0; i < n; i++)
+                FOREACH_ITEM (process, before + i, processes) {
+                        const DeephavenProcess *present = deephaven_find_process(now + i, process->name);
+
+                        if (process->running && process_rank(process->name) == RANK_CONFIGURATION && present &&
+                            present->stopped)
+                                return true;
+                }
+        return false;
+}
+
 /* ---- the note ---- */
 
 static int describe_missing(const DeephavenProcess *process, const DeephavenFacts *before, const DeephavenFacts *now,

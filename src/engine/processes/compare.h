@@ -18,6 +18,9 @@ bool process_is_missing(const DeephavenProcess *before, const DeephavenFacts *no
 /* Returns how long the missing processes of a host, up to that rank, may need; 0 if waiting is of no use. */
 uint64_t processes_patience(const DeephavenFacts *before, const DeephavenFacts *now, ProcessRank up_to);
 
+/* Returns whether one that ran before is stopped, and monit is not about to start it. */
+bool configuration_server_was_stopped(const DeephavenFacts *before, const DeephavenFacts *now, size_t n);
+
 /* Fills in all of the note but `started` and `not_started`. It borrows from the facts. */
 int processes_compare(const DeephavenFacts *before, const DeephavenFacts *now, size_t n, Pool **pool,
                       DeephavenNote *ret) _must_check_;

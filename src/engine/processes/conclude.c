@@ -94,6 +94,10 @@ static uint64_t choose_awaited(Conclusion *c, ProcessRank up_to) {
                 if (patience > longest)
                         longest = patience;
         }
+
+        /* No other process comes up without it. */
+        if (longest > PROCESSES_GRACE && configuration_server_was_stopped(c->before, c->hosts.facts, c->hosts.n))
+                return PROCESSES_GRACE;
         return longest;
 }
 

@@ -83,5 +83,5 @@ void check_installation(Examiner *e, const ViewHost *h) {
         if (own->give_up)
                 finding_command(f, NULL, "%s # or, to give the new nodes up: %s", own->finish, own->give_up);
         else
-                finding_command(f, NULL, "%s", own->finish);
+                finding_command(f, own->host, "%s", own->finish);
 }
