@@ -35,12 +35,13 @@ typedef struct JobFacts {
 } JobFacts;
 DECLARE_RECORD_PART(JobFacts, job_facts);
 
-/* A schedule that has not run, or will not. */
+/* A schedule that has not run. */
 typedef struct ScheduleFacts {
         char *const *nodes;
-        const char *state; /* "missed"; "overdue": its date has come, and has no job; "stopped": its timer is */
-        const char *date;  /* as the host's clock shows it; of a stopped one, its calendar event */
-        const char *job;   /* of a missed one */
+        /* "pending"; "missed"; "overdue": its date has come, and has no job; "stopped": its timer is */
+        const char *state;
+        const char *date; /* as the host's clock shows it; of a pending or stopped one, its calendar event */
+        const char *job;  /* of a missed one */
 } ScheduleFacts;
 DECLARE_RECORD_PART(ScheduleFacts, schedule_facts);
 

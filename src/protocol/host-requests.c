@@ -84,6 +84,7 @@ DEFINE_RECORD(SurveyRequest, survey_request,
         FIELD(etcd_user),
         FIELD(etcd_group),
         FIELD(etcd_groups, .empty = EMPTY_OMIT),
+        FIELD(syncs),
         FIELD(after_undo, .empty = EMPTY_OMIT),
         FIELD(package, .empty = EMPTY_OMIT),
         FIELD(cnf, .empty = EMPTY_OMIT));
@@ -142,7 +143,8 @@ DEFINE_RECORD(EnableRequest, enable_request,
         FIELD(stall_timeout));
 
 DEFINE_RECORD(PrepareDataDirectoryRequest, prepare_data_directory_request,
-        FIELD(move_aside, .empty = EMPTY_OMIT));
+        FIELD(move_aside, .empty = EMPTY_OMIT),
+        FIELD(joins, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(FillDataDirectoryRequest, fill_data_directory_request,
         FIELD(snapshot));

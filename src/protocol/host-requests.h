@@ -136,6 +136,7 @@ typedef struct SurveyRequest {
         const char *etcd_user;   /* who tries the peers by TLS; the method takes it from etcd's unit. NULL: etcd */
         const char *etcd_group;
         char *const *etcd_groups;
+        const char *syncs; /* the folder of etcd's WAL or data, which need not exist yet */
         bool package, cnf;
         bool after_undo; /* the client folders are tried as the undo of the job would leave them */
 } SurveyRequest;
@@ -213,6 +214,7 @@ typedef struct EnableRequest {
 typedef struct PrepareDataDirectoryRequest {
         Pool *pool;
         bool move_aside; /* a directory that has data is moved aside instead of refused */
+        bool joins;      /* the host is a new node, so the data of a side of a split is refused in any case */
 } PrepareDataDirectoryRequest;
 
 /* Fills the data directory with a copy of the data that this step has moved aside. */

@@ -4,6 +4,7 @@ protocol_sources = files(
   'catalog.c',
   'cluster-status.c',
   'deephaven-facts.c',
+  'disk-speed.c',
   'finding.c',
   'forecast.c',
   'history-change.c',

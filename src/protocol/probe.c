@@ -43,6 +43,7 @@ DEFINE_RECORD(DoctorFigures, doctor_figures,
         FIELD_LIST(certificates, certificate_end),
         FIELD(silent_hosts),
         FIELD(job_runs),
+        FIELD(schedules_skipped, .empty = EMPTY_OMIT),
         FIELD(timers));
 
 DEFINE_RECORD(DoctorAnswer, doctor_answer,

@@ -72,8 +72,9 @@ typedef struct DoctorFigures {
         CertificateEnd *certificates;
         size_t n_certificates;
         char *const *silent_hosts;
-        bool job_runs; /* so findings may be passing ones */
-        bool timers;   /* a host has the timer of the backup or of the doctor enabled */
+        bool job_runs;          /* so findings may be passing ones */
+        bool schedules_skipped; /* a pending schedule was not examined to its end */
+        bool timers;            /* a host has the timer of the backup or of the doctor enabled */
 } DoctorFigures;
 DECLARE_RECORD_PART(DoctorFigures, doctor_figures);
 

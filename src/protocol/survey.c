@@ -68,7 +68,11 @@ DEFINE_RECORD(SurveyAnswer, survey_answer,
         FIELD(package.endpoints, .empty = EMPTY_OMIT),
         FIELD(package.error),
         FIELD_LIST(cnf_nodes, cnf_etcd_node, .key = "cnf.nodes", .empty = EMPTY_OMIT),
-        FIELD(cnf_error, .key = "cnf.error"));
+        FIELD(cnf_error, .key = "cnf.error"),
+        FIELD(syncs.path),
+        FIELD(syncs.usec, .empty = EMPTY_OMIT),
+        FIELD(syncs.count, .empty = EMPTY_OMIT),
+        FIELD(syncs.error));
 /* clang-format on */
 
 void survey_answer_limit(SurveyAnswer *answer) {

@@ -109,6 +109,12 @@ typedef struct SurveyAnswer {
         CnfEtcdNode *cnf_nodes; /* NULL without a cluster.cnf */
         size_t n_cnf_nodes;
         const char *cnf_error;
+        struct {
+                const char *path; /* of the folder in which the syncs were timed */
+                uint64_t usec;    /* their median; 0: not asked for, or `error` */
+                unsigned count;
+                const char *error;
+        } syncs;
 } SurveyAnswer;
 DECLARE_RECORD(SurveyAnswer, survey_answer);
 

@@ -74,6 +74,7 @@ static int check_new(Work *w, Host *h, char **reterr) {
 }
 
 static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
+        const PrepareDataDirectoryRequest request = { .move_aside = w->request->move_data_aside, .joins = true };
         int r;
 
         r = deliver_package(w, h, reterr);
@@ -87,9 +88,7 @@ static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
         if (r < 0)
                 return r;
 
-        return host_prepare_data_directory(h->client, w->job, step_unpack.name,
-                                           &(PrepareDataDirectoryRequest){ .move_aside = w->request->move_data_aside },
-                                           CALL_TIMEOUT, reterr);
+        return host_prepare_data_directory(h->client, w->job, step_unpack.name, &request, CALL_TIMEOUT, reterr);
 }
 
 /* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
