@@ -454,7 +454,7 @@ static uint64_t bytes_of(double value) {
 
 int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, char **reterr) {
         _cleanup_free_ char *text = NULL;
-        double quota, size;
+        double quota, size, syncs, seconds;
         int r;
 
         r = read_metrics(c, endpoint, timeout, &text, reterr);
@@ -471,5 +471,10 @@ int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetr
 
         *ret = (EtcdMetrics){ .quota = bytes_of(quota), .size = bytes_of(size) };
         find_active_peers(text, ret);
+        if (find_metric(text, endpoint, "etcd_disk_wal_fsync_duration_seconds_count", &syncs, NULL) >= 0 &&
+            find_metric(text, endpoint, "etcd_disk_wal_fsync_duration_seconds_sum", &seconds, NULL) >= 0) {
+                ret->wal_syncs = bytes_of(syncs);
+                ret->wal_sync_usec = bytes_of(seconds * USEC_PER_SEC);
+        }
         return 0;
 }
