@@ -232,6 +232,37 @@ static void test_from_within(void **state) {
         }
 }
 
+/* The first host's own history is compared with one that has the second host. */
+static void test_lacks_addition(void **state) {
+        static const struct {
+                const char *offer, *own;
+                char *configured;
+                bool lacks;
+        } table[] = {
+                { "1mm-", "", NULL, true },
+                { "1m-- 2mm- 3mmm", "1m--", NULL, true },
+                { "1m-- 2mm-", "1m-- 3m-m", NULL, true }, /* the reverted side has gone on */
+                { "1mm-", "", "10.0.0.2", false },        /* only the history was lost */
+                { "1mm-", "1mm-", NULL, false },
+                { "1mm- 2mm-", "1mm-", NULL, false },
+                { "1mm-", "1mm- 2ml-", NULL, false },
+                { "1m-- 2mm-", "1m-- 3mL-!", NULL, false },
+                { "1m-- 2Mm-", "1m--", NULL, false }, /* the job has gone on without the first host */
+                { "1m-- 2mm-o", "1m--", NULL, false },
+                { "1m-- 2mm- 3ml-", "1m--", NULL, false },
+                { "1m-- 2mm- 3lm-", "1m--", NULL, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(history_done) History offer = make(table[i].offer), own = make(table[i].own);
+                char *const configured[] = { table[i].configured, NULL };
+
+                if (history_lacks_addition(&offer, &own, entry_find_host(&offer.last, addresses[0]),
+                                           entry_find_host(&offer.last, addresses[1]), configured) != table[i].lacks)
+                        fail_msg("\"%s\" offered to \"%s\"", table[i].offer, table[i].own);
+        }
+}
+
 static void test_fate(void **state) {
         static const struct {
                 const char *history;
@@ -328,6 +359,7 @@ int main(void) {
                 cmocka_unit_test(test_state),
                 cmocka_unit_test(test_orders_name_members),
                 cmocka_unit_test(test_from_within),
+                cmocka_unit_test(test_lacks_addition),
                 cmocka_unit_test(test_fate),
                 cmocka_unit_test(test_any_damage),
                 cmocka_unit_test(test_format_2),

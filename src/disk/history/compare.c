@@ -189,3 +189,22 @@ bool history_is_from_within(const History *offer, const History *own, const char
         }
         return true;
 }
+
+bool history_lacks_addition(const History *offer, const History *own, const EntryHost *self, const EntryHost *added,
+                            char *const *configured) {
+        const EntryHost *known;
+
+        if (!self || !self->member || self->missed > 0 || offer->last.open || history_has(own, history_last_id(offer)))
+                return false;
+        if (!added || added == self || !added->member || added->identity.member_id == 0)
+                return false;
+        if (strv_contains(configured, added->address))
+                return false;
+
+        /* A former member of the own history may have been added again, with a new ID. */
+        known = entry_find_host(&own->last, added->address);
+        if (!known)
+                return true;
+        return !known->member && known->identity.member_id != 0 &&
+               known->identity.member_id != added->identity.member_id;
+}

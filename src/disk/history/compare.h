@@ -20,3 +20,9 @@ bool entries_share_member(const HistoryEntry *a, const HistoryEntry *b);
  * them or is their handover, back to a common entry, or to a member that the host knows by its own history or its
  * initial-cluster. A copy of a cluster at other addresses has the original's entries, but none of its members. */
 bool history_is_from_within(const History *offer, const History *own, const char *address, char *const *configured);
+
+/* Returns whether the member `self` of the offered history took part in the addition of the member `added`, although
+ * neither its own history nor its initial-cluster knows of that. Its machine's disk is then older than the addition.
+ * Both hosts are of the offer's last entry, and may be NULL. */
+bool history_lacks_addition(const History *offer, const History *own, const EntryHost *self, const EntryHost *added,
+                            char *const *configured);
