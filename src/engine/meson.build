@@ -46,6 +46,7 @@ engine_sources = files(
   'history/member.c',
   'history/orders.c',
   'history/peers.c',
+  'history/reverted.c',
   'history/sides.c',
   'history/tell.c',
   'history/view-history.c',

@@ -106,6 +106,12 @@ int inspect_awaited_hosts(const Inspector *in, View *v) _must_check_;
 /* Appends the addresses of the hosts whose jobs have locked a host of the view, and of the other side of a split. */
 int inspect_related_hosts(const View *v, char ***addresses) _must_check_;
 
+/* ---- gather-outsiders.c ---- */
+
+/* Lists the hosts outside the view that may have been added before this host's machine was reverted: those that are set
+ * up or scheduled as new nodes, and those whose etcd connects to this host's peer port. */
+int inspect_outsiders(const Inspector *in, const View *v, char ***ret) _must_check_;
+
 /* ---- gather-survey.c ---- */
 
 typedef enum SurveyFlags {

@@ -9,6 +9,7 @@ inspect_sources = files(
   'gather-deephaven.c',
   'gather-hosts.c',
   'gather-liveness.c',
+  'gather-outsiders.c',
   'gather-survey.c',
   'gather-undo.c',
   'hazards.c',

@@ -122,6 +122,7 @@ typedef struct ViewSide {
         char *last_entry;       /* of its history, in words; NULL: it has none */
         int64_t revision, keys; /* -1: unknown */
         bool serves;
+        bool reverted; /* it has gone back to a state from before the other side's members were added */
 } ViewSide;
 
 typedef struct View {

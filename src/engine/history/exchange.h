@@ -22,7 +22,7 @@ struct Peer {
         History history;
         HostFacts facts;          /* of other hosts only where the histories differ */
         uint64_t etcd_cluster_id; /* only after exchange_ask_etcd(); 0: unknown */
-        EtcdMembers *list;        /* the same, if its member has a quorum */
+        EtcdMembers *list;        /* of its member, if that was asked and has a quorum */
 
         /* What follows from all answers. */
         const Peer *source;   /* whose history continues its own; itself if none does */
@@ -140,6 +140,17 @@ static inline bool list_has_identity(const EtcdMembers *list, const MemberIdenti
 
 /* Fills in the verdict, once the peer has its source. */
 void peer_judge_order(Exchange *x, Peer *p);
+
+/* ---- reverted.c: nothing is changed ---- */
+
+/* Gets the member list of each peer whose files are older than an addition in which it took part. */
+void exchange_ask_reverted(Exchange *x);
+
+/* Returns whether the peer's member serves without a member that the offered history has added, or may do so. */
+bool peer_may_be_reverted(const Exchange *x, const Peer *p, const History *offer);
+
+/* Returns whether the peer's member serves a state from before the addition of `other`, which has its data. */
+bool peer_is_reverted(const Peer *p, const Peer *other);
 
 /* ---- sides.c: nothing is changed ---- */
 

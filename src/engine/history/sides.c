@@ -64,7 +64,8 @@ static const Peer *choose_source(const Exchange *x, const Peer *p) {
                 Kinship kinship;
 
                 if (!peer_answers(other) || kinship_of(offer, &p->history) != KIN_AHEAD ||
-                    !may_be_passed_on(x, &offer->last) || !is_from_within(p, offer, x->job))
+                    !may_be_passed_on(x, &offer->last) || !is_from_within(p, offer, x->job) ||
+                    peer_may_be_reverted(x, p, offer))
                         continue;
 
                 kinship = kinship_of(offer, &best->history);
@@ -137,6 +138,7 @@ static void describe_peers(Exchange *x) {
 
 int exchange_judge(Exchange *x) {
         describe_peers(x);
+        exchange_ask_reverted(x);
 
         FOREACH_PEER (p, x) {
                 if (!peer_answers(p))
@@ -208,7 +210,7 @@ static bool knows_side(const Peer *p, const Peer *other) {
 }
 
 bool peers_are_rivals(const Peer *a, const Peer *b) {
-        if (serve_two_clusters(a, b))
+        if (serve_two_clusters(a, b) || peer_is_reverted(a, b) || peer_is_reverted(b, a))
                 return true;
         if (a == b || !stands_for_a_side(a) || !stands_for_a_side(b))
                 return false;

@@ -90,8 +90,22 @@ static int add_to_side(Exchange *x, const Peer *p, View *v) {
                                                   last->job, last->host ?: "an unknown host");
         }
 
+        FOREACH_PEER (other, x)
+                side->reverted |= peer_is_reverted(p, other);
+
         ask_for_data(x, p, side);
         return strv_append(&side->members, p->address);
+}
+
+/* A reverted side lacks the writes since its image was made, even if it is the only side that serves. */
+static bool is_less_precious(const ViewSide *a, const ViewSide *b) {
+        if (a->reverted != b->reverted)
+                return a->reverted;
+        if (a->serves != b->serves)
+                return b->serves;
+        if (a->revision >= 0 && b->revision >= 0 && a->revision != b->revision)
+                return a->revision < b->revision;
+        return strv_length(a->members) < strv_length(b->members);
 }
 
 static int take_sides(Exchange *x, View *v) {
@@ -112,9 +126,9 @@ static int take_sides(Exchange *x, View *v) {
         for (size_t i = 0; i < v->n_sides; i++)
                 strv_sort(v->sides[i].members);
 
-        /* The first command that a person reads gives up a side that does not serve, if there is one. */
+        /* The first command that a person reads gives up the side with which the least seems to be lost. */
         for (size_t i = 1; i < v->n_sides; i++)
-                if (v->sides[0].serves && !v->sides[i].serves) {
+                if (is_less_precious(v->sides + i, v->sides)) {
                         ViewSide first = v->sides[0];
 
                         v->sides[0] = v->sides[i];
@@ -123,7 +137,8 @@ static int take_sides(Exchange *x, View *v) {
         return 0;
 }
 
-static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
+/* `outsiders` are asked beside the hosts of the view, and so are the members that they name. */
+static int gather_sides(Work *w, View *v, char *const *outsiders, bool ask_etcd, char **reterr) {
         _cleanup_(exchange_freep) Exchange *x = NULL;
         _cleanup_strv_ char **addresses = NULL;
         int r;
@@ -135,11 +150,15 @@ static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
         if (r < 0)
                 return r;
 
+        STRV_FOREACH (address, outsiders)
+                if (strv_append(&addresses, *address) < 0)
+                        return -ENOMEM;
+
         r = exchange_new(w->lookup, w->cancel_fd, &x, reterr);
         if (r < 0)
                 return r;
 
-        r = exchange_ask(x, addresses, /* all= */ strv_length(x->peers->status.state.rivals) > 0);
+        r = exchange_ask(x, addresses, /* all= */ outsiders || strv_length(x->peers->status.state.rivals) > 0);
         if (r < 0)
                 return r;
 
@@ -163,11 +182,17 @@ static int gather_sides(Work *w, View *v, bool ask_etcd, char **reterr) {
 }
 
 int view_gather_sides(Work *w, View *v, char **reterr) {
+        _cleanup_strv_ char **outsiders = NULL;
         bool other_cluster = false;
+        int r;
+
+        r = inspect_outsiders(INSPECTOR(w), v, &outsiders);
+        if (r < 0)
+                return r;
 
         FOREACH_VIEW_MEMBER (m, v)
                 other_cluster |= m->health == MEMBER_OTHER;
-        return gather_sides(w, v, other_cluster, reterr);
+        return gather_sides(w, v, outsiders, other_cluster || outsiders, reterr);
 }
 
 int view_align_hosts(Work *w, HostDetail detail, View *v, char **reterr) {
@@ -194,7 +219,7 @@ int view_align_hosts(Work *w, HostDetail detail, View *v, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        return gather_sides(w, v, /* ask_etcd= */ false, reterr);
+        return gather_sides(w, v, /* outsiders= */ NULL, /* ask_etcd= */ false, reterr);
 }
 
 /* A dead member has to go before a renewal can be finished, so only a plain addition is refused. */

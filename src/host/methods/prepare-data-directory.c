@@ -8,10 +8,12 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "disk/data-directory.h"
 #include "disk/data-path.h"
+#include "disk/history/history.h"
 #include "host/etcd-account.h"
 #include "host/places.h"
 #include "protocol/job-kind.h"
@@ -23,6 +25,24 @@ static int own(const Call *c, const char *path, uid_t uid, mode_t mode, char **r
 
         return data_place_set_owner(path, uid, c->admin.gid, stat(path, &st) < 0 ? mode : (st.st_mode & 07777) | 0700,
                                     reterr);
+}
+
+/* Only "dhetcd abandon" gives up a side of a split, whatever the job's host has seen of it. */
+static int refuse_side_of_split(const char *path, char **reterr) {
+        _cleanup_(history_state_done) HistoryState state = {};
+        int r;
+
+        r = history_state_load(HISTORY_STATE_PATH, &state, reterr);
+        if (r == -ENOENT)
+                return 0;
+        if (r < 0)
+                return r;
+
+        if (strv_length(state.rivals) > 0)
+                return fail(reterr, -EUCLEAN,
+                            "%s has the data of one side of a split, and is not moved aside for an addition; %s", path,
+                            advise("see", "dhetcd doctor"));
+        return 0;
 }
 
 int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
@@ -55,6 +75,11 @@ int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
         else if (r < 0)
                 return r;
 
+        if (state == DATA_DIRECTORY_IN_USE && c->request.prepare_data_directory.joins) {
+                r = refuse_side_of_split(p.path, reterr);
+                if (r < 0)
+                        return r;
+        }
         if (state == DATA_DIRECTORY_IN_USE && unit_has_processes(&unit))
                 return fail(reterr, -EBUSY, "%s is in use: %s is running on this host", p.path, DH_ETCD_UNIT);
         if (state == DATA_DIRECTORY_IN_USE && !c->request.prepare_data_directory.move_aside)

@@ -189,7 +189,11 @@ static void examine_left_over(Faults *faults, const ClientResult *client) {
                                   format("%s is not the address of a member, and does not answer", at->url));
 }
 
+/* In a split, the endpoint may be that of a member on the side that stays. */
 void check_clients_left_over(Examiner *e, const ViewHost *h) {
+        if (e->view->n_sides > 0)
+                return;
+
         examine_folders(e, h, examine_left_over, "remove that entry from the file endpoints");
 }
 

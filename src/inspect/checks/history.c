@@ -20,6 +20,19 @@ static char *number_or_unknown(int64_t n) {
         return n < 0 ? strdup("unknown") : format("%" PRId64, n);
 }
 
+/* A host that has no record of the other side, as after a revert, cannot give its own side up. */
+static const char *where_to_abandon(const View *v, const ViewSide *side) {
+        const ViewHost *own = view_this_host(v);
+
+        if (!own || !strv_contains(side->members, own->address))
+                return NULL;
+
+        for (const ViewSide *other = v->sides; other < v->sides + v->n_sides; other++)
+                if (other != side && (side->reverted || !view_host(v, other->members[0])))
+                        return other->members[0];
+        return NULL;
+}
+
 /* Each side is a finding, with the command that gives it up. */
 void check_sides(Examiner *e) {
         for (const ViewSide *side = e->view->sides; side < e->view->sides + e->view->n_sides; side++) {
@@ -28,11 +41,16 @@ void check_sides(Examiner *e) {
                                     *keys = number_or_unknown(side->keys);
                 Finding *f;
 
-                f = finding_add(e, side->members[0], "side",
-                                "one side has the members %s%s; revision: %s; keys: %s; last entry: %s", members ?: "?",
-                                side->revision >= 0 && !side->serves ? ", without a quorum" : "", revision ?: "?",
-                                keys ?: "?", side->last_entry ?: "none");
-                finding_command(f, NULL, "dhetcd abandon %s # if this is the side to give up; its data is kept",
+                f = finding_add(
+                        e, side->members[0], "side",
+                        "one side has the members %s%s; revision: %s; keys: %s; last entry: %s%s", members ?: "?",
+                        side->revision >= 0 && !side->serves ? ", without a quorum" : "", revision ?: "?", keys ?: "?",
+                        side->last_entry ?: "none",
+                        side->reverted ? ". It has gone back to a state from before the other side's members "
+                                         "were added, as after the revert of a machine, and lacks the writes since then"
+                                       : "");
+                finding_command(f, where_to_abandon(e->view, side),
+                                "dhetcd abandon %s # if this is the side to give up; its data is kept",
                                 side->members[0]);
         }
 }
@@ -50,6 +68,61 @@ void check_rivals_unseen(Examiner *e, const ViewHost *h) {
                                         "it had gone on as another cluster, and cannot be examined from this host now"),
                                 NULL, "dhetcd abandon %s # if that is the side to give up; its data is kept",
                                 shell_word(*rival, "ADDRESS"));
+}
+
+static bool is_on_a_side(const View *v, const ViewHost *h) {
+        for (const ViewSide *side = v->sides; side < v->sides + v->n_sides; side++)
+                if (strv_contains(side->members, h->address))
+                        return true;
+        return false;
+}
+
+static bool has_data_of_installation(const View *v, const ViewHost *h) {
+        return h->facts.identity.cluster_id != 0 && streq(h->facts.cluster_id, v->job.vendor_cluster_id);
+}
+
+/* etcd becomes active with a quorum. Without one, a member that this cluster has removed would have exited. */
+static bool runs_apart(const View *v, const ViewHost *h) {
+        if (!has_data_of_installation(v, h) || h->facts.left_by || view_member_by_id(v, h->facts.identity.member_id))
+                return false;
+        if (streq(h->facts.unit.active_state, "active"))
+                return true;
+        return streq(h->facts.unit.active_state, "activating") && streq(h->facts.unit.sub_state, "start") &&
+               v->cluster.list && h->facts.identity.cluster_id == v->cluster.list->cluster_id;
+}
+
+static const char *find_unseen_rival(const View *v, const ViewHost *h) {
+        if (!has_data_of_installation(v, h))
+                return NULL;
+
+        STRV_FOREACH (rival, h->facts.history.state.rivals)
+                if (!view_facts(v, *rival))
+                        return *rival;
+        return NULL;
+}
+
+bool node_is_of_other_side(const View *v, const ViewHost *h) {
+        return is_on_a_side(v, h) || runs_apart(v, h) || find_unseen_rival(v, h);
+}
+
+/* No history shows a split that was made without dhetcd. The node's own doctor knows both sides. */
+void check_node_apart(Examiner *e, const ViewHost *h) {
+        const char *rival = find_unseen_rival(e->view, h);
+        Finding *f;
+
+        if (h->role != ROLE_JOINING || is_on_a_side(e->view, h))
+                return;
+
+        if (runs_apart(e->view, h))
+                f = finding_add(e, h->address, NULL,
+                                DH_ETCD_UNIT " is already running with data of this installation, but not as a member "
+                                             "of this host's cluster");
+        else if (rival)
+                f = finding_add(e, h->address, NULL, "it has the data of one side of a split, and %s is on the other",
+                                SHORT(rival));
+        else
+                return;
+        finding_command(f, h->address, "dhetcd doctor # compare the two sides");
 }
 
 void check_host_behind(Examiner *e, const ViewHost *h) {

@@ -375,6 +375,19 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
                         advise("If it is permanently lost", "dhetcd remove %s", m->address));
 }
 
+/* No host removes its own member. Returns NULL if this host can remove that one. */
+static const char *where_to_remove(const View *v, const ViewMember *m) {
+        const ViewHost *h = view_host(v, m->address);
+
+        if (!h || !h->this_host)
+                return NULL;
+
+        FOREACH_VIEW_MEMBER (other, v)
+                if (!other->learner && member_works(other))
+                        return member_address(other);
+        return NULL;
+}
+
 void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         const char *what;
         Finding *f;
@@ -395,7 +408,7 @@ void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *fact
 
         /* A member that has run is also in the other members' files, and in those of the clients. */
         if (e->view->cluster.source == LIST_OF_QUORUM && m->health != MEMBER_OTHER && !member_never_started(m))
-                finding_command(f, NULL, "dhetcd remove %s", shell_word(m->address, "ADDRESS"));
+                finding_command(f, where_to_remove(e->view, m), "dhetcd remove %s", shell_word(m->address, "ADDRESS"));
         else
                 advise_member_remove(e, f, m);
         set_unhealthy_message(e, f, m);

@@ -258,7 +258,7 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
         const char *id = e->view->job.vendor_cluster_id ?: "";
         DirectoryFacts place = host_facts_directory(&h->facts, id);
 
-        if (h->role != ROLE_JOINING)
+        if (h->role != ROLE_JOINING || node_is_of_other_side(e->view, h))
                 return;
 
         if (unit_is_active(&h->facts))

@@ -97,3 +97,6 @@ void check_awaited_runs(Examiner *e);
 void check_removed_enabled(Examiner *e, const ViewHost *h);
 void check_former_member(Examiner *e, const ViewHost *h);
 void check_unfinished(Examiner *e, const ViewHost *h);
+void check_node_apart(Examiner *e, const ViewHost *h);
+/* Returns whether a new node serves or holds this installation's data, and may have writes that the cluster lacks. */
+bool node_is_of_other_side(const View *v, const ViewHost *h);

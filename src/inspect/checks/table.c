@@ -43,6 +43,8 @@ const Check checks[] = {
         { "cluster-split",        "error",   { R, R, R, R, W, R, R, R, W, _, _, W }, -EUCLEAN,
           "Two clusters answer, and this host has no running member to tell which is the current one",
           .once = check_split_undecided },
+        { "cluster-split",        "error",   { R, _, _, _, _, _, _, _, _, _, _, _ }, -EUCLEAN,
+          "A new node may have writes that this cluster lacks", .host = check_node_apart },
         { "host-silent",          "error",   { R, R, R, _, W, _, _, R, W, _, R, R }, -EHOSTUNREACH,
           "A host cannot be examined", .once = check_host_silent },
         { "member-unfit",         "error",   { _, _, _, _, _, _, _, _, _, R, R, _ }, -EUCLEAN,
