@@ -175,6 +175,15 @@ static const char *etcd_program(const View *v, const ViewHost *node) {
         return NULL;
 }
 
+/* Returns the folder whose syncs a member's writes wait for. A new node gets the vendor's. */
+static const char *folder_to_time(const View *v, const ViewHost *h, Pool **pool) {
+        if (h->role == ROLE_JOINING)
+                return pool_format(pool, DH_ETCD_DATA_PARENT "/%s", v->job.vendor_cluster_id ?: "ID");
+        if (!view_member_at(v, h->address))
+                return NULL;
+        return h->facts.config.wal_dir ?: h->facts.data_directory.path;
+}
+
 static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, char **reterr) {
         const SurveyListener listener = { host->address, count_connections(s, host) };
         bool waits = (s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host);
@@ -191,6 +200,9 @@ static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, ch
 
         if (waits || is_in_scratch_cluster(s->view, host->address))
                 request.etcd = etcd_program(s->view, host);
+
+        if (s->flags & SURVEY_NEW_NODES)
+                request.syncs = folder_to_time(s->view, host, &request.pool);
 
         r = describe_clients(s, host, &request.pool, &clients);
         if (r < 0)

@@ -115,7 +115,8 @@ int inspect_outsiders(const Inspector *in, const View *v, char ***ret) _must_che
 /* ---- gather-survey.c ---- */
 
 typedef enum SurveyFlags {
-        SURVEY_NEW_NODES = 1 << 0,     /* also nodes whose etcd has not started: a listener stands in for it */
+        /* Also nodes whose etcd has not started: a listener stands in for it. Nodes and members time their disks. */
+        SURVEY_NEW_NODES = 1 << 0,
         SURVEY_FUTURE_FILES = 1 << 1,  /* the client folders as the step "finish" will leave them */
         SURVEY_VENDOR_FILES = 1 << 2,  /* the package and cluster.cnf */
         SURVEY_WAITING_NODES = 1 << 3, /* also the client folders of nodes whose etcd has not started */

@@ -25,6 +25,7 @@ inspect_sources = files(
   'checks/clients.c',
   'checks/config.c',
   'checks/deephaven.c',
+  'checks/disks.c',
   'checks/history.c',
   'checks/hosts.c',
   'checks/members.c',

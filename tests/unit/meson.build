@@ -20,6 +20,7 @@ else
     'data-directory' : [[], disk],
     'data-place' : [[], disk],
     'data-swap' : [[], disk],
+    'data-syncs' : [[], disk],
     'decide' : [[], engine],
     'endpoints' : [[], disk],
     'etcd-client' : [['etcd-node.c'], etcd],

@@ -8,6 +8,8 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "disk/data-path.h"
+#include "disk/data-syncs.h"
 #include "host/after-undo.h"
 #include "host/clients/client-edit.h"
 #include "host/clients/client-future.h"
@@ -85,11 +87,39 @@ static int run_survey(const Call *c, const Stage *kept, const char *input, char 
         return command_run(c->bus, &command, ret, SURVEY_ANSWER_SIZE_MAX, reterr);
 }
 
+/* dhetcd-survey can write nowhere, so this process times the syncs, while that unit runs. */
+static int start_syncs(const char *path, DataSyncs *syncs, char **reterr) {
+        _cleanup_free_ char *real = NULL;
+        int r;
+
+        r = data_path_find_configured(path, &real, reterr);
+        if (r < 0)
+                return r;
+
+        return data_syncs_start(real, syncs, reterr);
+}
+
+static int add_syncs(DataSyncs *syncs, int started, char **why, json_t *answer) {
+        _cleanup_(survey_answer_done) SurveyAnswer part = {};
+        _cleanup_json_ json_t *json = NULL;
+        int r = started;
+
+        if (started >= 0)
+                r = data_syncs_finish(syncs, &part.syncs.usec, &part.syncs.count, why);
+        if (r < 0)
+                part.syncs.error = pool_text(&part.pool, error_text(*why, r));
+        part.syncs.path = pool_text(&part.pool, syncs->path);
+
+        json = survey_answer_write(&part);
+        return json_object_update_missing(answer, json) < 0 ? -ENOMEM : 0;
+}
+
 int survey_run(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
+        _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL, *syncs_error = NULL;
+        _cleanup_(data_syncs_done) DataSyncs syncs = DATA_SYNCS_NONE;
         _cleanup_(stage_done) Stage future = {};
         const Stage *kept;
-        int r;
+        int started = 0, r;
 
         if (!output)
                 return -ENOMEM;
@@ -105,6 +135,9 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
+        if (c->request.survey.syncs)
+                started = start_syncs(c->request.survey.syncs, &syncs, &syncs_error);
+
         r = run_survey(c, kept, input, output, reterr);
         if (r < 0)
                 return r;
@@ -113,5 +146,6 @@ int survey_run(const Call *c, json_t **ret, char **reterr) {
         if (!*ret)
                 return fail(reterr, -EBADMSG, "dhetcd-survey gave no answer, or one larger than %u KiB",
                             SURVEY_ANSWER_SIZE_MAX >> 10);
-        return 0;
+
+        return c->request.survey.syncs ? add_syncs(&syncs, started, &syncs_error, *ret) : 0;
 }

@@ -26,6 +26,9 @@ HostCheck check_config_strict, check_config_force, check_member_settings, check_
 MemberCheck check_config_unusable, check_peer_url, check_config_list, check_config_state, check_config_own,
         check_settings_unknown;
 
+/* disks.c */
+HostCheck check_disk_too_slow, check_disk_slow, check_disk_unknown;
+
 /* hosts.c */
 ClusterCheck check_host_silent;
 HostCheck check_dhetcd_version, check_host_unfit, check_clock, check_root_client, check_admin_unset,

@@ -8,6 +8,7 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/steps/gate.h"
+#include "learner-speed.h"
 #include "learner.h"
 #include "promote-wait.h"
 
@@ -42,6 +43,10 @@ static int promote_happened(void *world, char **reterr) {
 
 static int promote_check(void *world, char **reterr) {
         int r;
+
+        r = learner_warn_if_slow(world);
+        if (r < 0)
+                return r;
 
         r = gate_pass(world, MOMENT_GATE, SURVEY_FUTURE_FILES | SURVEY_WAITING_NODES, reterr);
         if (r < 0)
