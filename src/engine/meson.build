@@ -17,6 +17,7 @@ engine_sources = files(
   'other-job.c',
   'outline.c',
   'plan.c',
+  'preview.c',
   'probe.c',
   'remains.c',
   'report.c',

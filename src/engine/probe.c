@@ -12,8 +12,11 @@
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
 #include "inspect/unattended.h"
+#include "preview.h"
 #include "protocol/probe.h"
 #include "resolve.h"
+
+#define DOCTOR_USEC (110 * USEC_PER_SEC) /* dhetcdd ends a probe after 150 s, and then no finding is reported */
 
 static void warn(Work *w, const char *fmt, ...) _printf_(2, 3);
 
@@ -88,7 +91,7 @@ static int answer_cluster(Work *w, json_t **ret, char **reterr) {
 
 /* Fails if the job would be refused. The status of the cluster is gathered even then. */
 static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecast, char **reterr) {
-        int r = w->steps.steps[0]->apply(w, reterr);
+        int r = preview_job(w, reterr);
 
         if (w->plan->decides_without_etcd) /* it needs no cluster */
                 (void) (cluster_status(w, cluster, NULL) < 0);
@@ -208,6 +211,7 @@ static int gather_logins_and_processes(Work *w, View *v) {
 
 static int answer_doctor(Work *w, json_t **ret, char **reterr) {
         _cleanup_(findings_done) Findings findings = {};
+        uint64_t deadline = now_boot() + DOCTOR_USEC;
         _cleanup_(view_done) View v = {};
         int r;
 
@@ -228,6 +232,10 @@ static int answer_doctor(Work *w, json_t **ret, char **reterr) {
                 return r;
 
         r = view_gather_sides(w, &v, reterr);
+        if (r < 0)
+                return r;
+
+        r = preview_schedules(w, deadline, &v);
         if (r < 0)
                 return r;
 

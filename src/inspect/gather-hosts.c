@@ -53,6 +53,28 @@ static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail
         return !own || (own->role != ROLE_MEMBER && own->role != ROLE_LEAVING);
 }
 
+/* Only Examine tells the schedules, which leave with their host. Its other facts must not refuse the job. */
+static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        NightFacts *nights;
+        const json_t *json;
+        int r;
+
+        r = host_examine(h->client, CALL_TIMEOUT, &facts, NULL);
+        if (r == -ECANCELED || r == -ENOMEM)
+                return r;
+        if (r < 0 || !facts.nights)
+                return 0;
+
+        json = pool_take_json(&host->facts.pool, record_write(night_facts_type(), facts.nights));
+        nights = pool_calloc(&host->facts.pool, 1, sizeof(NightFacts));
+        if (!json || !nights)
+                return -ENOMEM;
+
+        host->facts.nights = nights;
+        return record_read(night_facts_type(), json, &host->facts.pool, nights, NULL);
+}
+
 static int query_host(const Query *query) {
         const InspectedHost *h = query->asked;
         ViewHost *host = query->host;
@@ -77,6 +99,12 @@ static int query_host(const Query *query) {
         r = host_facts_copy(&host->facts, h->facts);
         if (r < 0)
                 return r;
+
+        if (h->role == ROLE_LEAVING && query->detail != DETAIL_EXAMINE) {
+                r = ask_for_schedules(h, host);
+                if (r < 0)
+                        return r;
+        }
         if (!query->admin_user)
                 return 0;
 

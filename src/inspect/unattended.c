@@ -96,7 +96,9 @@ DoctorFigures *view_doctor_figures(const View *v, Pool **pool) {
 
         if (!f || !silent)
                 return NULL;
-        *f = (DoctorFigures){ .silent_hosts = silent, .timers = view_has_timers(v) };
+        *f = (DoctorFigures){ .silent_hosts = silent,
+                              .timers = view_has_timers(v),
+                              .schedules_skipped = v->schedules_skipped };
         f->databases = pool_calloc(pool, v->cluster.n_members, sizeof(DatabaseSize));
         f->certificates = pool_calloc(pool, CERTIFICATES_MAX, sizeof(CertificateEnd));
         if (!f->databases || !f->certificates)

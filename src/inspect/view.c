@@ -44,6 +44,14 @@ void view_hosts_done(View *v) {
 }
 
 void view_done(View *v) {
+        FOREACH_ITEM (s, v, schedules) {
+                free(s->node);
+                free(s->description);
+                free(s->refusal);
+        }
+        free(TAKE_PTR(v->schedules));
+        v->n_schedules = 0;
+
         for (size_t i = 0; i < v->n_sides; i++) {
                 strv_free(v->sides[i].members);
                 free(v->sides[i].last_entry);

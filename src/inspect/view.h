@@ -125,6 +125,13 @@ typedef struct ViewSide {
         bool reverted; /* it has gone back to a state from before the other side's members were added */
 } ViewSide;
 
+/* A pending schedule of this host that would be refused now, or whose examination has not ended. */
+typedef struct ViewSchedule {
+        char *node;        /* the first one, which names the schedule */
+        char *description; /* "the addition of NODES on DATE" */
+        char *refusal;     /* NULL: the examination has timed out */
+} ViewSchedule;
+
 typedef struct View {
         Pool *pool;
         uint64_t now;    /* CLOCK_REALTIME */
@@ -133,11 +140,14 @@ typedef struct View {
         ViewHost *hosts;
         size_t n_hosts;
         ViewSide sides[4];
-        size_t n_sides;                /* 0: the cluster is not split */
-        char **awaited_running;        /* the former members that have not been heard of, and whose peer port answers */
-        const ViewScratch *scratch;    /* NULL: the new nodes run in no scratch cluster */
-        char *installer_dir;           /* the folder of the vendor's installer; NULL: not known */
-        bool installer_cnf_is_current; /* the cluster.cnf in that folder already names the members */
+        size_t n_sides;         /* 0: the cluster is not split */
+        char **awaited_running; /* the former members that have not been heard of, and whose peer port answers */
+        ViewSchedule *schedules;
+        size_t n_schedules;
+        bool schedules_skipped;                         /* a pending one was not examined to its end */
+        const ViewScratch *scratch;                     /* NULL: the new nodes run in no scratch cluster */
+        char *installer_dir;                            /* the folder of the vendor's installer; NULL: not known */
+        bool installer_cnf_is_current;                  /* the cluster.cnf in that folder already names the members */
         UnfinishedInstallation unfinished_installation; /* of this host; without a text there is none */
         struct {
                 const char *id;                /* NULL: no job */

@@ -25,6 +25,8 @@ static bool was_looked_for(const DoctorAnswer *now, const FindingRecord *f) {
                 return true;
         if (!now->figures)
                 return false;
+        if (streq(f->id, "schedule-refused"))
+                return !now->figures->schedules_skipped;
         FOREACH_ITEM (other, now, findings)
                 if (streq(other->id, "cluster-silent") ||
                     (streq(other->id, "voter-silent") && streq(other->host, f->host)))

@@ -37,6 +37,14 @@ static void test_unknown_is_not_gone(void **state) {
         assert_news(&told, &(FindingRecord){ .id = "cluster-silent" }, &quiet, "Problem", 2);
 }
 
+static void test_schedule_not_examined(void **state) {
+        FindingRecord refused = { .id = "schedule-refused", .severity = "warning", .host = "10.0.0.1" };
+        const Reported before = { .findings = &refused, .n_findings = 1 };
+
+        assert_news(&before, NULL, &(DoctorFigures){ .schedules_skipped = true }, NULL, 1);
+        assert_news(&before, NULL, &quiet, "Resolved", 0);
+}
+
 static void test_during_a_job(void **state) {
         assert_news(&nothing, &room, &busy, NULL, 0);
         assert_news(&(Reported){ .put_off = true }, &room, &busy, "Problem", 1);
@@ -47,6 +55,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_once),
                 cmocka_unit_test(test_unknown_is_not_gone),
+                cmocka_unit_test(test_schedule_not_examined),
                 cmocka_unit_test(test_during_a_job),
         };
 

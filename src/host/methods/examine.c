@@ -143,7 +143,7 @@ static void add_logins(HostFacts *facts) {
 
 /* ---- schedules, and the journal ---- */
 
-/* Returns whether something is wrong with the schedule. */
+/* Returns false for a schedule that has had its job, or has no valid date. */
 static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool, ScheduleFacts *ret) {
         _cleanup_free_ char *name = add_timer_name(entry->schedule.nodes[0]);
         uint64_t now = now_real();
@@ -165,6 +165,9 @@ static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool,
         } else if (!timer.active && !schedule_is_spent(entry)) {
                 ret->state = "stopped";
                 ret->date = pool_text(pool, schedule_calendar(entry) ?: entry->schedule.on);
+        } else if (!schedule_is_spent(entry) && !entry->unreadable) {
+                ret->state = "pending";
+                ret->date = pool_text(pool, entry->schedule.on);
         }
         return ret->nodes && ret->date;
 }

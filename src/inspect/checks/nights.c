@@ -219,6 +219,38 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
         }
 }
 
+void check_schedule_refused(Examiner *e, const ViewHost *h) {
+        FOREACH_ITEM (s, e->view, schedules)
+                if (h->this_host && s->refusal)
+                        finding_command(finding_add(e, h->address, s->node, "%s would be refused now: %s",
+                                                    s->description, s->refusal),
+                                        NULL, "dhetcd doctor # once that cause is fixed");
+}
+
+void check_schedule_unknown(Examiner *e, const ViewHost *h) {
+        FOREACH_ITEM (s, e->view, schedules)
+                if (h->this_host && !s->refusal)
+                        add_unchecked(e, h->address, s->description, "its examination has timed out");
+}
+
+void check_schedule_leaves(Examiner *e, const ViewHost *h) {
+        if (h->role != ROLE_LEAVING || !h->facts.nights)
+                return;
+
+        FOREACH_ITEM (s, h->facts.nights, schedules) {
+                _cleanup_free_ char *nodes = strv_join(s->nodes, ", ");
+                const char *node = shell_word(s->nodes[0], "NODE");
+                Finding *f;
+
+                if (streq(s->state, "missed") || all_are_members(e->view, s->nodes))
+                        continue;
+
+                f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'",
+                                SHORT(nodes ?: node), SHORT(s->date));
+                finding_command(f, h->address, "dhetcd unschedule %s # and schedule it on a member that stays", node);
+        }
+}
+
 void check_journal_persistent(Examiner *e, const ViewHost *h) {
         const char *why = h->facts.nights ? h->facts.nights->journal_lost : NULL;
         Finding *f;

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "preview.h"
+
+#include <assert.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
+#include <time.h>
+
+#include "basic/error.h"
+#include "basic/time-of-day.h"
+#include "disk/add-timer.h"
+#include "disk/calendar.h"
+#include "disk/schedule-dates.h"
+
+/* An examination listens on the new nodes' ports, so it must have ended when the job's own begins. */
+#define QUIET_USEC (3 * 60 * USEC_PER_SEC)
+
+int preview_job(Work *w, char **reterr) {
+        assert(!w->transaction);
+
+        return w->steps.steps[0]->apply(w, reterr);
+}
+
+/* ---- schedules ---- */
+
+/* A Work is canceled through one descriptor. This one is readable at the deadline, and whenever the probe's is. */
+typedef struct Limit {
+        int fd, timer;
+} Limit;
+
+static void limit_done(Limit *limit) {
+        closep(&limit->fd);
+        closep(&limit->timer);
+}
+
+static int limit_open(Limit *limit, int cancel_fd, uint64_t deadline) {
+        const struct itimerspec at = { .it_value.tv_sec = (time_t) (deadline / USEC_PER_SEC) };
+        struct epoll_event readable = { .events = EPOLLIN };
+
+        limit->fd = epoll_create1(EPOLL_CLOEXEC);
+        if (limit->fd < 0)
+                return -errno;
+
+        limit->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+        if (limit->timer < 0)
+                return -errno;
+
+        if (timerfd_settime(limit->timer, TFD_TIMER_ABSTIME, &at, NULL) < 0)
+                return -errno;
+        if (epoll_ctl(limit->fd, EPOLL_CTL_ADD, limit->timer, &readable) < 0)
+                return -errno;
+        if (cancel_fd >= 0 && epoll_ctl(limit->fd, EPOLL_CTL_ADD, cancel_fd, &readable) < 0)
+                return -errno;
+        return 0;
+}
+
+/* The job's window is as long as that of the date, but begins now. */
+static int add_window(json_t *options, const char *until, uint64_t date) {
+        uint64_t end;
+
+        tzset();
+        if (date == 0 || time_of_day_after(until, date, &end) < 0)
+                return 0;
+        if (json_object_set_new(options, "deadline", json_integer((json_int_t) (now_real() + end - date))) < 0)
+                return -ENOMEM;
+        return 0;
+}
+
+static int preview_schedule(const Work *doctor, const Schedule *schedule, uint64_t date, int cancel_fd, char **reterr) {
+        _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
+        const JobOrder order = {
+                .kind = schedule_kind(options), .nodes = schedule->nodes, .options = options, .uid = -1
+        };
+        _cleanup_(work_freep) Work *w = NULL;
+        int r;
+
+        if (!options)
+                return -ENOMEM;
+
+        r = add_window(options, schedule->until, date);
+        if (r < 0)
+                return r;
+
+        r = work_new_probe(&order, doctor->lookup, doctor->dir, cancel_fd, &w, reterr);
+        if (r < 0)
+                return r;
+
+        return preview_job(w, reterr);
+}
+
+/* `date` is 0 if it is unknown, and `refusal` is NULL after a timeout. */
+static int add_to_view(View *v, const Schedule *schedule, uint64_t date, const char *refusal) {
+        _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", ");
+        ViewSchedule *s = v->schedules + v->n_schedules++;
+
+        if (!nodes)
+                return -ENOMEM;
+
+        *s = (ViewSchedule){
+                .node = strdup(schedule->nodes[0]),
+                .description = format("the addition of %s on %s", nodes, date > 0 ? SCHEDULE_DATE(date) : schedule->on),
+                .refusal = copy_or_null(refusal),
+        };
+        return s->node && s->description && (s->refusal || !refusal) ? 0 : -ENOMEM;
+}
+
+/* What a running job has half done is no cause of a later refusal. What a stuck job has left is one. */
+static bool a_job_is_running(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                FOREACH_ITEM (job, &h->facts, open_jobs)
+                        if (streq(job->state, "running") || streq(job->state, "queued"))
+                                return true;
+        return false;
+}
+
+static int examine_entry(Work *w, const ScheduleEntry *entry, uint64_t deadline, View *v) {
+        _cleanup_(limit_done) Limit limit = { -EBADF, -EBADF };
+        const Schedule *schedule = &entry->schedule;
+        _cleanup_free_ char *why = NULL;
+        uint64_t date = 0, now = now_real();
+        int verdict, r;
+
+        /* Other checks report a schedule that has no date left. An old systemd tells only a fixed date. */
+        r = calendar_dates(schedule->on, now - SCHEDULE_LATE_MAX, &date, 1);
+        if (r == 0)
+                return 0;
+        if (a_job_is_running(v) || (r > 0 && date < now + QUIET_USEC)) {
+                v->schedules_skipped = true;
+                return 0;
+        }
+
+        r = limit_open(&limit, w->cancel_fd, deadline);
+        if (r < 0)
+                return r;
+
+        verdict = preview_schedule(w, schedule, date, limit.fd, &why);
+        if (verdict >= 0)
+                return 0;
+        if (verdict != -ECANCELED)
+                return add_to_view(v, schedule, date, error_text(why, verdict));
+
+        r = work_sleep(w, 0);
+        if (r < 0)
+                return r;
+
+        v->schedules_skipped = true;
+        return add_to_view(v, schedule, date, /* refusal= */ NULL);
+}
+
+int preview_schedules(Work *w, uint64_t deadline, View *v) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        int r;
+
+        assert(!v->schedules);
+
+        r = add_timers_read(ADD_TIMERS_DIR, &all);
+        if (r < 0)
+                return r;
+
+        v->schedules = calloc(all.n_items + 1, sizeof(ViewSchedule));
+        if (!v->schedules)
+                return -ENOMEM;
+
+        FOREACH_ITEM (entry, &all, items) {
+                if (entry->unreadable || schedule_is_spent(entry))
+                        continue;
+
+                r = examine_entry(w, entry, deadline, v);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Examinations of jobs that have not begun. */
+
+#include "inspect/view.h"
+#include "work.h"
+
+/* Runs the examination of a probe's kind of job. Fails if the job would be refused. */
+int preview_job(Work *w, char **reterr) _must_check_;
+
+/* Does that for each pending schedule of this host, and adds those that do not pass to the doctor's view. It ends by
+ * the deadline (CLOCK_BOOTTIME). */
+int preview_schedules(Work *w, uint64_t deadline, View *v) _must_check_;
