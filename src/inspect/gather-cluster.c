@@ -15,9 +15,12 @@
 #include "etcd/etcd-mend.h"
 #include "protocol/job-kind.h"
 #include "protocol/roster.h"
+#include "systemd/host-state.h"
 
 /* A member without a leader answers at once, or waits for a login that it cannot serve. */
 #define LEADERLESS_TIMEOUT (2 * USEC_PER_SEC)
+#define ELECTION_POLL (250 * USEC_PER_MSEC)
+#define ELECTED_USEC USEC_PER_SEC /* by then a new leader has reached every voter that it can */
 
 static uint64_t timeout_after(const Inspector *in, MemberSign sign) {
         return sign == SIGN_NO_LEADER ? LEADERLESS_TIMEOUT : in->timeout;
@@ -381,6 +384,42 @@ static int query_members(const Inspector *in, View *v) {
         return 0;
 }
 
+/* Returns how long the voters that have no leader may still need for an election; 0 if none can end. */
+static uint64_t election_time(const View *v) {
+        size_t leaderless = 0, led = 0;
+
+        FOREACH_VIEW_MEMBER (m, v) {
+                leaderless += !m->learner && m->health == MEMBER_NO_LEADER;
+                led += !m->learner && member_works(m);
+        }
+        if (v->cluster.source != LIST_OF_QUORUM || leaderless == 0 || leaderless + led <= view_voters(v) / 2)
+                return 0;
+        return led > view_voters(v) / 2 ? ELECTED_USEC : LEADER_TIMEOUT;
+}
+
+/* A quorum has just given the member list, so an election has begun since, and is no fault of a member. */
+static int await_election(const Inspector *in, View *v) {
+        uint64_t begun = now_boot();
+
+        while (now_boot() - begun < election_time(v)) {
+                int r;
+
+                r = sleep_or_cancel(in->cancel_fd, ELECTION_POLL);
+                if (r < 0)
+                        return r;
+
+                FOREACH_VIEW_MEMBER (m, v) {
+                        if (!member_answers(m))
+                                continue;
+
+                        r = inspect_member(in, v, m);
+                        if (r < 0)
+                                return r;
+                }
+        }
+        return 0;
+}
+
 /* A member that was rescued keeps its IDs. Beside the old cluster it has another leader, and a list without the old
  * members. */
 static bool serves_apart(const Inspector *in, const View *v, const ViewMember *m) {
@@ -459,6 +498,10 @@ int inspect_members(const Inspector *in, View *v) {
         int r;
 
         r = query_members(in, v);
+        if (r < 0)
+                return r;
+
+        r = await_election(in, v);
         if (r < 0)
                 return r;
 

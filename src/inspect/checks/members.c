@@ -361,6 +361,18 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
                 return;
         }
 
+        /* A member that answers as itself is alive, and needs no replacement. */
+        if (m->health == MEMBER_NO_LEADER) {
+                finding_message(f, "member %s is not healthy: it has no leader, as during an election. Try again. %s",
+                                m->address, advise("If it lasts, see", "dhetcd doctor"));
+                return;
+        }
+        if (member_works(m)) {
+                finding_message(f, "member %s is not healthy: %s. %s", m->address, f->evidence,
+                                advise("See", "dhetcd doctor"));
+                return;
+        }
+
         /* The replacement of this member would be refused for the other dead one in turn. */
         if (leaving && leaving != m && !member_works(leaving)) {
                 finding_message(f, "member %s is not healthy either: %s. Only one dead member can be replaced. %s. %s",
