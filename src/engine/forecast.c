@@ -8,8 +8,14 @@
 #define OUTAGE_SECONDS 2U  /* of a restart, in which the member answers nobody */
 #define EARLY_OUTAGE_SECONDS 1U
 
+/* A member calls an election after a random time between one and two election timeouts. The figures above were measured
+ * with etcd's default, and include about one second of that wait. */
 unsigned forecast_election_delay(const Work *w) {
-        return (unsigned) ((roster_election_timeout(&w->roster) - 1) / USEC_PER_SEC);
+        uint64_t timeout = roster_election_timeout(&w->roster);
+
+        if (timeout <= USEC_PER_SEC)
+                return 0;
+        return (unsigned) ((2 * timeout - 1) / USEC_PER_SEC);
 }
 
 /* Of several members the leader hands over before its restart, so only a single one waits for an election. */

@@ -6,7 +6,7 @@
 #include "protocol/forecast.h"
 #include "work.h"
 
-/* Returns by how many seconds the site's election-timeout delays an election, compared with etcd's default. */
+/* Returns by how many seconds the site's election-timeout may delay an election, compared with etcd's default. */
 unsigned forecast_election_delay(const Work *w);
 
 /* Returns how long one member's restart takes, until it has rejoined. */

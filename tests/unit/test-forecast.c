@@ -89,11 +89,12 @@ static unsigned outage_with(const char *kind, const char *name, unsigned members
 
 static void test_the_outage_follows_the_settings(void **state) {
         assert_int_equal(outage_with("add", "trust-new-ca", 1, "1000", false), 2);
-        assert_int_equal(outage_with("add", "trust-new-ca", 1, "10000", false), 11);
+        assert_int_equal(outage_with("add", "trust-new-ca", 1, "10000", false), 21);
+        assert_int_equal(outage_with("add", "trust-new-ca", 1, "5000", false), 11);
         assert_int_equal(outage_with("add", "trust-new-ca", 1, "10000", true), 1);
         assert_int_equal(outage_with("add", "trust-new-ca", 3, "10000", false), 0);
         assert_int_equal(outage_with("defrag", "defrag", 1, "10000", true),
-                         outage_with("defrag", "defrag", 1, "1000", true) + 9);
+                         outage_with("defrag", "defrag", 1, "1000", true) + 19);
 }
 
 static void test_only_an_addition_is_undone_after_its_decision(void **state) {
