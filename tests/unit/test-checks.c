@@ -26,7 +26,7 @@ typedef struct Change {
         const char *path, *value;
 } Change;
 
-static bool row_has_failed[128];
+static bool row_has_failed[256];
 
 static void apply(json_t *facts, const Change set[static CHANGES_MAX]) {
         for (size_t i = 0; i < CHANGES_MAX && set[i].path; i++)
@@ -244,6 +244,13 @@ static const struct {
           "enable --now dhetcd-add@10.0.0.9.timer",
           false,
           { { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'stopped','date':'Sat'}]}" } } },
+        { "schedule-refused",
+          "10.0.0.1",
+          "would be refused now: no route",
+          "dhetcd doctor",
+          false,
+          { { "schedule", "'10.0.0.9'" }, { "schedule_refusal", "'no route'" } } },
+        { "not-checked", "10.0.0.1", "has timed out", "dhetcd doctor", false, { { "schedule", "'10.0.0.9'" } } },
         { "journal-volatile",
           "10.0.0.2",
           "lost at the next boot",
@@ -1014,6 +1021,128 @@ static void test_jobs(void **state) {
         }
 }
 
+/* Returns the messages of all findings with that ID, each after "refused: " or "warned: ". */
+static char *messages_of(const char *id, Moment moment, const Change set[static CHANGES_MAX]) {
+        _cleanup_json_ json_t *facts = view_of_job(moment, set);
+        _cleanup_(findings_done) Findings findings = {};
+        _cleanup_strv_ char **messages = NULL;
+
+        run(facts, moment, NULL, &findings);
+        for (const Finding *f = findings.first; f; f = f->next) {
+                _cleanup_free_ char *message = finding_to_message(f);
+                _cleanup_free_ char *line =
+                        format("%s: %s", finding_refuses(f, moment) ? "refused" : "warned", message);
+
+                if (streq(f->check->id, id))
+                        assert_int_equal(strv_append(&messages, line), 0);
+        }
+        return strv_join(messages, "; ");
+}
+
+/* clang-format off */
+#define SYNCS(host, msec) { "hosts." #host ".survey.syncs", "{'count':5,'usec':" #msec "000}" }
+#define DATA(state) { NEW "identity", "{'cluster_id':193,'member_id':163}" }, { NEW "unit", state },                   \
+        { NEW "data_directories", "{'c12345678':{'state':'in-use','free_bytes':9000000000}}" }
+#define SCHEDULE(state) { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'" state "','date':'Sat'}]}" }
+/* clang-format on */
+
+static void test_slow_disk(void **state) {
+        static const struct {
+                const char *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { NULL, { SYNCS(0, 1), SYNCS(1, 1), SYNCS(2, 25) } },
+                { "warned: 10.0.0.3: its disk is slow", { SYNCS(0, 1), SYNCS(1, 1), SYNCS(2, 60) } },
+                { "refused: 10.0.0.3: its disk is slow", { SYNCS(0, 1), SYNCS(1, 1), SYNCS(2, 500) } },
+                { NULL, { SYNCS(0, 400), SYNCS(1, 400), SYNCS(2, 500) } },
+                { NULL, { SYNCS(0, 1), SYNCS(1, 400), SYNCS(2, 500) } }, /* the quorum is as slow already */
+                { "warned", { SYNCS(0, 120), SYNCS(1, 120), SYNCS(2, 500) } },
+                { "warned", { SYNCS(2, 500) } },
+                { "warned",
+                  { SYNCS(0, 1),
+                    SYNCS(1, 1),
+                    SYNCS(2, 500),
+                    { F "config.all_settings", "{'heartbeat-interval':'600'}" } } },
+                { NULL, { SYNCS(0, 1), SYNCS(1, 1), { "hosts.2.survey.syncs", "{'count':1,'usec':9000000}" } } },
+                { NULL, { SYNCS(0, 500), SYNCS(1, 1), SYNCS(2, 1) } },
+        };
+        _cleanup_free_ char *unknown =
+                messages_of("not-checked", MOMENT_PREFLIGHT,
+                            (Change[CHANGES_MAX]){ { "hosts.2.survey.syncs", "{'error':'full'}" } });
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("disk-slow", MOMENT_PREFLIGHT, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+        assert_refusal(0, unknown, "warned: 10.0.0.3: the speed of its disk could not be checked: full");
+}
+
+/* Nothing advises stopping a side of a split, or moving its data. */
+static void test_node_of_other_side(void **state) {
+        static const struct {
+                const char *split, *in_use;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "refused: 10.0.0.3: dh-etcd.service is already running with",
+                  NULL,
+                  { DATA("{'active_state':'active'}") } },
+                { "may have writes", NULL, { DATA("{'active_state':'activating','sub_state':'start'}") } },
+                { "dhetcd abandon 10.0.0.3", NULL, { DATA("{'active_state':'inactive'}"), { "side", "'10.0.0.3'" } } },
+                { "10.0.0.8 is on the other",
+                  NULL,
+                  { DATA("{'active_state':'inactive'}"), { NEW "history", "{'state':{'rivals':['10.0.0.8']}}" } } },
+                { NULL, "--move-data-aside", { DATA("{'active_state':'inactive'}") } },
+                { NULL, "systemctl stop", { DATA("{'active_state':'activating','sub_state':'auto-restart'}") } },
+                { NULL, "systemctl stop", { DATA("{'active_state':'active'}"), { NEW "left_by", "'0badcafe'" } } },
+                { NULL, "systemctl stop", { DATA("{'active_state':'active'}"), { NEW "cluster_id", "'c2'" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *split = messages_of("cluster-split", MOMENT_PREFLIGHT, rows[i].set);
+                _cleanup_free_ char *in_use = messages_of("node-in-use", MOMENT_PREFLIGHT, rows[i].set);
+
+                assert_refusal(i, split, rows[i].split);
+                assert_refusal(i, in_use, rows[i].in_use);
+        }
+}
+
+static void test_schedule_leaves(void **state) {
+        _cleanup_free_ char *role = format("%d", ROLE_LEAVING);
+        const struct {
+                const char *words;
+                Moment moment;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "dhetcd unschedule 10.0.0.9", MOMENT_REMOVAL, { SCHEDULE("pending"), { "hosts.1.role", role } } },
+                { "warned: 10.0.0.2: the addition",
+                  MOMENT_PREFLIGHT,
+                  { SCHEDULE("pending"), { "hosts.1.role", role } } },
+                { NULL, MOMENT_REMOVAL, { SCHEDULE("missed"), { "hosts.1.role", role } } },
+                { NULL, MOMENT_REMOVAL, { SCHEDULE("pending") } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("schedule-leaves", rows[i].moment, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
+static void test_living_member_is_not_replaced(void **state) {
+        static const Change rows[][CHANGES_MAX] = {
+                { { M "health", "'no leader'" } },
+                { { M "health", "'lagging'" }, { M "lag", "2000" } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("voter-behind", MOMENT_PREFLIGHT, rows[i]);
+
+                assert_refusal(i, said, "refused: member 10.0.0.2 is not healthy");
+                assert_null(strstr(said, "dhetcd re"));
+        }
+}
+
 static void test_next_boot(void **state) {
         static const struct {
                 const char *words;
@@ -1302,6 +1431,10 @@ int main(void) {
                 cmocka_unit_test(test_healthy),
                 cmocka_unit_test(test_doctor),
                 cmocka_unit_test(test_jobs),
+                cmocka_unit_test(test_slow_disk),
+                cmocka_unit_test(test_node_of_other_side),
+                cmocka_unit_test(test_schedule_leaves),
+                cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_next_boot),
                 cmocka_unit_test(test_baseline),
                 cmocka_unit_test(test_trust),

@@ -196,6 +196,15 @@ void fixture_view(json_t *description, View *ret) {
                 ret->sides[ret->n_sides++] = (ViewSide){ .revision = 7, .keys = -1 };
                 assert_int_equal(strv_append(&ret->sides[0].members, json_get_string(description, "side")), 0);
         }
+        if (json_get_string(description, "schedule")) {
+                ret->schedules = calloc(1, sizeof(ViewSchedule));
+                assert_non_null(ret->schedules);
+                ret->schedules[ret->n_schedules++] = (ViewSchedule){
+                        .node = strdup(json_get_string(description, "schedule")),
+                        .description = strdup("the addition"),
+                        .refusal = copy_or_null(json_get_string(description, "schedule_refusal")),
+                };
+        }
         if (json_get_string(description, "awaited"))
                 assert_int_equal(strv_append(&ret->awaited_running, json_get_string(description, "awaited")), 0);
         if (json_get_string(description, "stranger"))
