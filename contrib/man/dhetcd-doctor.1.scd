@@ -31,10 +31,13 @@ host's findings with the same ID.
 
 *cluster-split*
 	An endpoint of the root client, or a member's URL, answers for another cluster. dhetcd uses the cluster of this host's own member; if that
-	member is not running, jobs are refused. In a split each side is a finding; see *dhetcd-history*(7).
+	member is not running, jobs are refused. In a split each side is a finding; see *dhetcd-history*(7). A member's machine may have been reverted
+	to a state from before an addition. So the doctor also asks the hosts that are set up or scheduled as new nodes here, and those whose etcd
+	connects to this host's peer port.
 
 *voter-silent*, *voter-behind*
-	A member has its data but does not answer; a member has no leader, or lags by more than 1000 entries.
+	A member has its data but does not answer; a member has no leader, or lags by more than 1000 entries. An election is waited for, up to
+	15 seconds.
 
 *phantom-voter*
 	A voter has never started, another member answers at its address, or its host has neither its data nor a running etcd. It still counts
@@ -167,6 +170,10 @@ host's findings with the same ID.
 
 *schedule-missed*, *schedule-stopped*
 	A scheduled addition did not start at its date; its timer is stopped or masked.
+
+*schedule-refused*
+	A pending schedule of this host fails the checks of *dhetcd schedule*; the evidence is the refusal. The checks are not made while a job is
+	running, or in the last three minutes before the date.
 
 *journal-volatile*
 	A host's journal is kept in memory only, so a reboot loses the audit.
