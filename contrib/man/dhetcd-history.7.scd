@@ -84,6 +84,9 @@ That side's members are stopped and disabled, their data is moved aside, and the
 merged. A host that may hold another member by now is left as it is, with a warning. An unreachable side stops when it returns and the other
 side has a quorum. But if a job has changed the abandoned side meanwhile, even its own *abandon*, the split is reported again.
 
+A member whose machine is reverted to a state from before an addition may serve without the added members. That is a split too, even while
+their etcd is stopped. The reverted member keeps its older history, and they cannot be added again until one side is given up.
+
 A rescue without a backup keeps the cluster ID. Old members that reach the rescued member therefore learn from etcd that they were removed,
 and exit with their data in place. If you keep their side, *abandon* starts them again. If a start fails, and the running members are too
 few for a quorum and do not serve, it restarts those too. It counts the members that the history names, and asks them from the job's host.

@@ -52,6 +52,10 @@ that user gets the data directory, and a failed script is run once more.
 	Full-sized packets must pass port 2380 in both directions between new nodes and all others, and port 2379 from the job's host. On a new node
 	a temporary listener answers for up to 7 seconds.
 
+	New nodes and members time 5 to 15 syncs of a nameless file in etcd's data directory, or in its nearest parent that exists. The warning
+	_disk-slow_ reports a node whose median is above 30 ms, and above three times that of the members. Such a node refuses the job if its median
+	is also above _heartbeat-interval_, and that of the members is not.
+
 	The step also looks at the next boot. A new node with an enabled _etcd.service_ refuses the job. The warning _next-boot_ reports a member whose
 	*dh-etcd* is not enabled, data on a tmpfs or on a file system that nothing mounts at boot, and a disabled _dhetcd-recover.service_. Temporary
 	firewall rules and addresses are not detected.
@@ -103,6 +107,8 @@ that user gets the data directory, and a failed script is run once more.
 	First comes the gate. Every host tries its client folders as *finish* will leave them, and every pair of future voters tries its peer ports.
 	The new node must have the members' settings and minor version. A new finding that lasts 10 seconds rolls the job back, and so does a check that
 	cannot be made.
+
+	A learner whose own metrics show slow syncs of its WAL is a warning, by the limits of _disk-slow_. It is promoted all the same.
 
 	If another node follows, and this promotion makes the number of voters even, the job spends etcd's 5 seconds here, before the node votes.
 
@@ -177,6 +183,8 @@ moves its data aside, if its host answers. *finish*, *remove-verify* and *unlock
 
 With four members and a new CA, *remove-dead-early* removes the dead member before *trust-new-ca*, since each restart would otherwise stop all
 writes. A dead member is never added again, so a job that is rolled back after its removal has failed.
+
+In a removal and a replacement, the warning _schedule-leaves_ names each schedule on the host that leaves.
 
 A member whose certificate has expired counts as dead, since no new node could connect to it. If it is the leader, stop it first.
 

@@ -258,7 +258,8 @@ These options apply to *add*, *rehearse*, *schedule*, *grow* and *replace*.
 	Restart members only if they have to trust a new CA; or restart all, as the vendor's procedure does.
 
 *--move-data-aside*
-	If a new node has etcd data, move it aside instead of refusing.
+	If a new node has etcd data, move it aside instead of refusing. The data of a side of a split is refused all the same; see
+	*dhetcd-history*(7).
 
 *--require-odd*
 	Refuse an even number of members, which is otherwise a warning.
