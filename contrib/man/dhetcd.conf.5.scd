@@ -14,7 +14,7 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 
 The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an
 earlier one, and an empty value resets a name or path to its default. Names of sections and settings are not case-sensitive.
-The settings *HostName=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
+The settings *HostName=*, *HostPort=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
 A comment begins with _#_ or _;_, at the start of a line or after a space or tab. A line has at most 198 characters; a backslash at its
 end continues it. Booleans and times are written as for systemd (_yes_, _90_, _5min_). Times run from 1 to 31622400 seconds unless stated otherwise.
 
@@ -43,8 +43,8 @@ login shell before the connection is established is ignored.
 	looked up under that name, and *dhetcd trust* stores it there. On the command line, a name of the ssh address stands for the
 	etcd address. Default: none.
 
-*Port=*
-	1 to 65535. Default: 22.
+*Port=*, *HostPort=*
+	The port of sshd, and that of one host: "HostPort=10.128.1.150 2222". *dhetcd setup* writes the latter. Default: 22.
 
 *ConnectTimeoutSec=*
 	1 to 3600. Default: 10.

@@ -43,6 +43,32 @@ const char *host_names_find(char *const *list, const char *address) {
         return found;
 }
 
+int host_ports_add(char ***list, const char *value, const char **ret_wrong) {
+        size_t n = strcspn(value, BLANKS);
+        _cleanup_free_ char *first = strndup(value, n), *item = NULL;
+        const char *digits = value + n + strspn(value + n, BLANKS);
+        unsigned long port = strtoul(digits, NULL, 10);
+        char address[ADDRESS_MAX];
+
+        if (!first)
+                return -ENOMEM;
+
+        *ret_wrong = "must be a node's etcd address, a space, and the port of its sshd";
+        if (!address_canonical(first, address) || digits[strspn(digits, "0123456789")] || port < 1 || port > 65535)
+                return -EINVAL;
+
+        item = format("%s %lu", address, port);
+        if (!item)
+                return -ENOMEM;
+        return strv_append(list, item);
+}
+
+unsigned host_ports_find(char *const *list, const char *address, unsigned usual) {
+        const char *found = host_names_find(list, address);
+
+        return found == address ? usual : (unsigned) strtoul(found, NULL, 10);
+}
+
 /* Copies the next word without its quotes. Returns the text after it, or NULL if a quote is not closed. */
 static const char *take_word(const char *text, char *word) {
         char quote = '\0';

@@ -8,6 +8,10 @@
 int host_names_add(char ***list, const char *value, const char **ret_wrong);
 const char *host_names_find(char *const *list, const char *address);
 
+/* HostPort=: an item is "ADDRESS PORT". The lookup returns `usual` for a host without one. */
+int host_ports_add(char ***list, const char *value, const char **ret_wrong);
+unsigned host_ports_find(char *const *list, const char *address, unsigned usual);
+
 /* Environment=: an item is "NAME=VALUE", without quotes. */
 #define VARIABLE_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 int assignments_add(char ***list, const char *value, const char **ret_wrong);

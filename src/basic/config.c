@@ -50,6 +50,7 @@ static const Key keys[] = {
         { "ssh", "IdentityFile", KEY_PATH, offsetof(Config, ssh_identity_file), NULL },
         { "ssh", "KnownHostsFile", KEY_PATH, offsetof(Config, ssh_known_hosts_file), CONFIG_KNOWN_HOSTS_FILE },
         { "ssh", "HostName", KEY_LIST, offsetof(Config, ssh_host_names), .add = host_names_add },
+        { "ssh", "HostPort", KEY_LIST, offsetof(Config, ssh_host_ports), .add = host_ports_add },
         { "ssh", "Port", KEY_UNSIGNED, offsetof(Config, ssh_port), "22", 1, 65535 },
         { "ssh", "ConnectTimeoutSec", KEY_UNSIGNED_SECONDS, offsetof(Config, ssh_connect_timeout_sec), "10", 1, 3600 },
         { "etcd", "CAFile", KEY_PATH, offsetof(Config, etcd_ca_file), NULL },

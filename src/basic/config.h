@@ -20,7 +20,7 @@ typedef struct Config {
         char *ssh_user;
         char *ssh_identity_file; /* NULL: ssh's own default */
         char *ssh_known_hosts_file;
-        char **ssh_host_names; /* as config-lists.h reads them */
+        char **ssh_host_names, **ssh_host_ports; /* as config-lists.h reads them */
         unsigned ssh_port;
         unsigned ssh_connect_timeout_sec;
 
