@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <pwd.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -104,6 +105,40 @@ const LoginKey *login_keys_find(const LoginKeys *keys, const char *address) {
                 if (streq(key->address, address))
                         return key;
         return NULL;
+}
+
+/* The comment is that of the host's id_setup.pub. */
+static bool has_comment_of(const char *line, const char *end, const char *address) {
+        const char *comment = memmem(line, (size_t) (end - line), LOGIN_COMMENT, strlen(LOGIN_COMMENT));
+        const char *rest = after(after(comment, LOGIN_COMMENT), address);
+
+        return rest && strchr(BLANKS "\n", *rest);
+}
+
+int login_keys_find_line(const char *text, const char *address, const char *key) {
+        const char *blob = key ? strrchr(key, ' ') : NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        int number = 1;
+
+        for (const char *line = text, *end; *line; line = next_line(end), number++) {
+                LoginKey found;
+                int r;
+
+                end = strchrnul(line, '\n');
+                if (line[strspn(line, BLANKS)] == '#')
+                        continue;
+                if (blob && memmem(line, (size_t) (end - line), blob + 1, strlen(blob + 1)))
+                        return number;
+                if (has_comment_of(line, end, address))
+                        return number;
+
+                r = parse_line(line, end, &pool, &found);
+                if (r < 0)
+                        return r;
+                if (r > 0 && streq(found.address, address))
+                        return number;
+        }
+        return 0;
 }
 
 char *login_keys_find_named(const char *text, const char *hostname) {
@@ -224,15 +259,9 @@ static int lock_folder(int fd) {
         return 0;
 }
 
-static int open_folder(LoginFile *f, const char *home, bool create) {
-        _cleanup_free_ char *path = format("%s/.ssh", home);
+static int open_folder(LoginFile *f, const char *path, bool missing) {
         _cleanup_close_ int fd = -EBADF;
-        bool missing;
 
-        if (!path)
-                return -ENOMEM;
-
-        missing = create && path_exists(home) > 0 && path_exists(path) == 0;
         if (missing) {
                 int r = untrusted_path_make(path, 0700);
                 if (r < 0)
@@ -252,9 +281,13 @@ static int open_folder(LoginFile *f, const char *home, bool create) {
         return lock_folder(f->dir_fd);
 }
 
+static const char *file_name(const LoginFile *f) {
+        return strrchr(f->path, '/') + 1;
+}
+
 /* With a second name the file could be a secret of root's, which the account would get a copy of. */
 static int read_keys(LoginFile *f) {
-        _cleanup_close_ int fd = openat(f->dir_fd, FILE_NAME, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+        _cleanup_close_ int fd = openat(f->dir_fd, file_name(f), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
         struct stat st;
         size_t size;
         int r;
@@ -272,7 +305,7 @@ static int read_keys(LoginFile *f) {
 
 int login_file_open(const char *account, bool create, LoginFile *ret, char **reterr) {
         const struct passwd *user = getpwnam(account);
-        _cleanup_free_ char *home = NULL;
+        _cleanup_free_ char *home = NULL, *folder = NULL;
         int r;
 
         if (!user)
@@ -288,7 +321,11 @@ int login_file_open(const char *account, bool create, LoginFile *ret, char **ret
         if (r < 0)
                 return r;
 
-        r = open_folder(ret, home, create);
+        folder = format("%s/.ssh", home);
+        if (!folder)
+                return -ENOMEM;
+
+        r = open_folder(ret, folder, create && path_exists(home) > 0 && path_exists(folder) == 0);
         if (r < 0 && (create || r != -ENOENT))
                 return fail(reterr, r, "the folder of %s cannot be opened: %s", ret->path, strerror(-r));
 
@@ -303,8 +340,31 @@ int login_file_open(const char *account, bool create, LoginFile *ret, char **ret
         return ssh_file_check_lines(ret->path, ret->text, reterr);
 }
 
+int login_file_open_path(const char *path, LoginFile *ret, char **reterr) {
+        _cleanup_free_ char *folder = NULL;
+        int r;
+
+        r = untrusted_path_resolve(path, &ret->path, reterr);
+        if (r < 0)
+                return r;
+
+        folder = strdup(ret->path);
+        if (!folder)
+                return -ENOMEM;
+
+        r = open_folder(ret, dirname(folder), /* missing= */ false);
+        if (r < 0)
+                return fail(reterr, r, "the folder of %s cannot be opened: %s", ret->path, strerror(-r));
+
+        r = read_keys(ret);
+        if (r < 0)
+                return fail_to_read(reterr, r, ret->path, FILE_SIZE_MAX);
+
+        return ssh_file_check_lines(ret->path, ret->text, reterr);
+}
+
 int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, char **reterr) {
-        _cleanup_free_ char *text = NULL, *path = format("/proc/self/fd/%d/./" FILE_NAME, f->dir_fd);
+        _cleanup_free_ char *text = NULL, *path = format("/proc/self/fd/%d/./%s", f->dir_fd, file_name(f));
         int r;
 
         if (!path)

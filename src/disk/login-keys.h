@@ -11,7 +11,9 @@
 #include "disk/history/history.h"
 
 #define LOGIN_ACCOUNT "dhetcd-ssh"
-#define LOGIN_KEYS_FILE "/var/lib/dhetcd-ssh/.ssh/authorized_keys"
+#define LOGIN_COMMENT "dhetcd@" /* the comment of a host's key is this and its address */
+#define LOGIN_HOME "/var/lib/dhetcd-ssh"
+#define LOGIN_KEYS_FILE LOGIN_HOME "/.ssh/authorized_keys"
 /* dhetcd does not find this name by itself, so a host keeps its earlier login until its settings name the file. */
 #define LOGIN_IDENTITY_FILE CONFIG_IDENTITY_FILE("setup")
 
@@ -33,6 +35,10 @@ void login_keys_done(LoginKeys *keys);
 /* Finds the lines of setup. All other lines are ignored. */
 int login_keys_parse(const char *text, LoginKeys *ret) _must_check_;
 const LoginKey *login_keys_find(const LoginKeys *keys, const char *address);
+
+/* Returns the number of the first line that has this key, or a comment of setup for this address; else 0. `key` may be
+ * NULL. */
+int login_keys_find_line(const char *text, const char *address, const char *key) _must_check_;
 
 /* Finds a key that was added by hand with the comment USER@HOSTNAME, as ssh-keygen and the Ansible role write it.
  * Returns the comment, which the caller frees, or NULL. */
@@ -69,6 +75,9 @@ void login_file_done(LoginFile *f);
 
 /* Follows no link of the account. With `create`, a missing folder .ssh is made. */
 int login_file_open(const char *account, bool create, LoginFile *ret, char **reterr) _must_check_;
+
+/* The same for another file of keys, which exists. */
+int login_file_open_path(const char *path, LoginFile *ret, char **reterr) _must_check_;
 
 /* Calls login_keys_replace(), and stores the result. Returns 1 if the file has changed. */
 int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, char **reterr) _must_check_;

@@ -13,11 +13,13 @@
 
 typedef struct Revocation {
         char **revoked, **missed; /* addresses of hosts */
+        char *cause;              /* of the first host that has answered with a failure */
 } Revocation;
 
 static void revocation_done(Revocation *r) {
         strv_free(r->revoked);
         strv_free(r->missed);
+        free(r->cause);
 }
 
 /* A host that setup has prepared accepts the others' keys even while it keeps its earlier login. */
@@ -25,7 +27,7 @@ static bool was_set_up(void) {
         return path_exists(LOGIN_IDENTITY_FILE) != 0;
 }
 
-static int revoke_on(const Work *w, Host *h, const char *address) {
+static int revoke_on(const Work *w, Host *h, const char *address, char **reterr) {
         _cleanup_(changed_answer_done) ChangedAnswer answer = {};
         _cleanup_json_ json_t *json = NULL;
         json_t *request;
@@ -40,7 +42,7 @@ static int revoke_on(const Work *w, Host *h, const char *address) {
                 return -ENOMEM;
         }
 
-        r = host_client_call(h->client, HOST_METHOD(RevokeKey), request, CALL_TIMEOUT, &json, NULL);
+        r = host_client_call(h->client, HOST_METHOD(RevokeKey), request, CALL_TIMEOUT, &json, reterr);
         if (r < 0)
                 return r;
 
@@ -53,12 +55,15 @@ static int revoke_on(const Work *w, Host *h, const char *address) {
 
 static int revoke_on_hosts(Work *w, const char *address, Revocation *ret) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
+                _cleanup_free_ char *why = NULL;
                 int r;
 
                 if (streq(h->address, address))
                         continue;
 
-                r = revoke_on(w, h, address);
+                r = revoke_on(w, h, address, &why);
+                if (r == -EREMOTEIO && !ret->cause)
+                        ret->cause = TAKE_PTR(why);
                 if (r < 0 && strv_append(&ret->missed, h->address) < 0)
                         return -ENOMEM;
                 if (r > 0 && strv_append(&ret->revoked, h->address) < 0)
@@ -105,7 +110,7 @@ static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
         const char *old = w->request->old;
 
         (void) (revoke_on_hosts(w, old, &result) < 0);
-        if (!result.revoked && !was_set_up())
+        if (!result.revoked && !result.cause && !was_set_up())
                 return;
 
         (void) (add_waiting_nodes(w, members, old, &result) < 0);
@@ -114,6 +119,9 @@ static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
         if (result.revoked)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "The ssh key of %s was revoked on %s", old,
                            revoked ?: "?");
+        if (result.cause)
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "The ssh key of %s may still give access to %s", old,
+                           result.cause);
         if (result.missed)
                 tasks_add(left, "revoke",
                           format("Revoke the ssh key of %s, which %s may still accept", old, missed ?: "?"),

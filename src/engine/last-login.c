@@ -26,13 +26,11 @@ static bool reaches_the_others(const Work *w, Host *from) {
 
 static bool has_ssh_key(const Work *w, const Host *other) {
         SshOptions ssh = work_ssh_options(w);
-        _cleanup_free_ char *make_key = NULL;
         _cleanup_strv_ char **command = NULL;
 
         if (ssh_command(other->address, &ssh, &command, NULL) < 0)
                 return false;
-        make_key = ssh_command_for_key(command);
-        return !make_key;
+        return ssh_command_has_key(command);
 }
 
 static bool stays_reachable(const Work *w, const Host *old) {
@@ -51,6 +49,5 @@ void last_login_warn(Work *w) {
         if (old && !stays_reachable(w, old))
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "After this job no member can log in to the other hosts, so none can add a node, or tell a "
-                           "host that returns what it has missed. Give one an ssh key, as "
-                           "/usr/share/doc/dhetcd/installing.md describes");
+                           "host that returns what it has missed. Run \"dhetcd setup\" on a member that stays");
 }

@@ -11,6 +11,7 @@ DEFINE_RECORD(SetupSetting, setup_setting,
 DEFINE_RECORD(SetupPeer, setup_peer,
         FIELD(address, .required = true),
         FIELD(absent),
+        FIELD(dead),
         FIELD(key),
         FIELD(from),
         FIELD(new_after, .absent = -1),
@@ -26,11 +27,29 @@ DEFINE_RECORD(SetupRequest, setup_request,
         FIELD(keep_login),
         FIELD(notify),
         FIELD(mail),
-        FIELD(nights));
+        FIELD(nights),
+        FIELD(names));
 
 DEFINE_RECORD(SetupRefusal, setup_refusal,
         FIELD(address, .required = true),
-        FIELD(error, .required = true));
+        FIELD(error, .required = true),
+        FIELD(unreachable));
+
+DEFINE_RECORD(SetupSurvey, setup_survey,
+        FIELD(address, .required = true),
+        FIELD(account, .required = true),
+        FIELD(notify),
+        FIELD_LIST(settings, setup_setting),
+        FIELD(host_names),
+        FIELD(host_ports),
+        FIELD(own_host_names),
+        FIELD(own_host_ports),
+        FIELD(port),
+        FIELD(connect_timeout),
+        FIELD(entries),
+        FIELD_LIST(members, setup_peer),
+        FIELD_LIST(waiting, setup_peer),
+        FIELD(resolved));
 
 DEFINE_RECORD(SetupAnswer, setup_answer,
         FIELD(error),
@@ -40,5 +59,8 @@ DEFINE_RECORD(SetupAnswer, setup_answer,
         FIELD(from),
         FIELD(host_keys),
         FIELD(has_deephaven),
-        FIELD_LIST(refusals, setup_refusal));
+        FIELD(has_timers),
+        FIELD(checked),
+        FIELD_LIST(refusals, setup_refusal),
+        FIELD_RECORD(survey, setup_survey));
 /* clang-format on */

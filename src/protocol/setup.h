@@ -3,18 +3,29 @@
 
 /* What "dhetcd setup" asks of dhetcd-setup on each host, and the answers. Neither has a private key. */
 
+#include "basic/config.h"
 #include "basic/record.h"
 
 #define SETUP_DROPIN "90-setup.conf"
 #define SETUP_ANSWER_MARK "@dhetcd-answer " /* begins the line of the answer */
 
 /* The actions, in their order. Only the last of a setup changes how a host logs in to the others. */
-#define SETUP_IDENTIFY "identify"   /* makes the host's key; answers with it, its addresses and its host keys */
-#define SETUP_AUTHORIZE "authorize" /* authorizes the peers' keys, and pins their host keys */
-#define SETUP_TRY "try"             /* logs in to each peer */
-#define SETUP_EXPLAIN "explain"     /* answers with sshd's last lines about the account */
-#define SETUP_CONFIGURE "configure" /* stores the settings and recipients, and enables the timers */
-#define SETUP_REVOKE "revoke"       /* removes the peers' keys */
+#define SETUP_SURVEY "survey"         /* only on the host of the setup; answers with a SetupSurvey */
+#define SETUP_IDENTIFY "identify"     /* makes the host's key; answers with it, its addresses and its host keys */
+#define SETUP_AUTHORIZE "authorize"   /* authorizes the peers' keys, and pins their host keys */
+#define SETUP_TRY "try"               /* logs in to each peer */
+#define SETUP_EXPLAIN "explain"       /* answers with sshd's last lines about the account */
+#define SETUP_CONFIGURE "configure"   /* stores the settings and recipients, and enables the timers */
+#define SETUP_REVOKE "revoke"         /* removes the peers' keys, ends their connections, and checks both */
+#define SETUP_REVOKE_ALL "revoke-all" /* the same for every key, and deletes the host's own */
+
+/* Changes that setup also foresees for a host without dhetcd. It shows equal ones of several hosts once. */
+#define SETUP_CHANGE_KEY "create the ssh key " CONFIG_IDENTITY_FILE("setup")
+#define SETUP_CHANGE_ACCEPT "accept the keys of the other hosts for the account %s"
+#define SETUP_CHANGE_PIN "pin the host keys of the other hosts"
+#define SETUP_CHANGE_STORE "store %sthe site's settings in " CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
+#define SETUP_CHANGE_MAIL "send notifications to %s"
+#define SETUP_CHANGE_ENABLE "enable %s"
 
 /* A line of dhetcd.conf. */
 typedef struct SetupSetting {
@@ -25,6 +36,7 @@ DECLARE_RECORD_PART(SetupSetting, setup_setting);
 typedef struct SetupPeer {
         const char *address;
         bool absent;            /* the setup goes on without it */
+        bool dead;              /* it is absent, its etcd does not answer either, and a new node is to replace it */
         const char *key, *from; /* as in a LoginKey; NULL in a dry run if the host has no key yet */
         int64_t new_after;
         char *const *host_keys; /* "TYPE BASE64" */
@@ -45,13 +57,31 @@ typedef struct SetupRequest {
         const char *notify; /* the text for a host that has no notify.conf, or NULL */
         const char *mail;
         bool nights;
+        char *const *names; /* of hosts, which the survey resolves */
 } SetupRequest;
 DECLARE_RECORD(SetupRequest, setup_request);
 
 typedef struct SetupRefusal {
         const char *address, *error;
+        bool unreachable; /* ssh has not got as far as the login */
 } SetupRefusal;
 DECLARE_RECORD_PART(SetupRefusal, setup_refusal);
+
+typedef struct SetupSurvey {
+        const char *address, *account, *notify;
+        SetupSetting *settings; /* without HostName= and HostPort= */
+        size_t n_settings;
+        char *const *host_names, *const *host_ports;
+        char *const *own_host_names, *const *own_host_ports; /* those that no setup has written */
+        unsigned port, connect_timeout;
+        unsigned entries;   /* of the history */
+        SetupPeer *members; /* one is `dead` if its etcd does not answer */
+        size_t n_members;
+        SetupPeer *waiting; /* the nodes that an earlier setup has prepared, and that are not added yet */
+        size_t n_waiting;
+        char *const *resolved; /* the address of each name of the request */
+} SetupSurvey;
+DECLARE_RECORD_PART(SetupSurvey, setup_survey);
 
 typedef struct SetupAnswer {
         Pool *pool;
@@ -60,8 +90,10 @@ typedef struct SetupAnswer {
         char *const *notes;
         const char *key, *from;
         char *const *host_keys;
-        bool has_deephaven;
+        bool has_deephaven, has_timers;
+        bool checked;           /* a revocation was checked, which 1.3.0 did not do */
         SetupRefusal *refusals; /* the peers that could not be logged in to */
         size_t n_refusals;
+        SetupSurvey *survey;
 } SetupAnswer;
 DECLARE_RECORD(SetupAnswer, setup_answer);

@@ -30,7 +30,7 @@
 
 struct HostClient {
         char *address;
-        bool local;
+        bool local, without_hints;
         char **command;            /* the command line of ssh; NULL for the local bus */
         char *coordinator;         /* the host that drives the job, as named in each call; or NULL */
         char entry[ENTRY_ID_SIZE]; /* the history entry that each call names, or "" */
@@ -55,6 +55,7 @@ int host_client_new(const char *address, bool local, const SshOptions *ssh, int 
         if (!h->address)
                 return -ENOMEM;
         h->local = local;
+        h->without_hints = ssh && ssh->without_hints;
         if (!local) {
                 r = ssh_command(address, ssh, &h->command, &h->unusable);
                 if (r < 0 && !h->unusable)
@@ -277,10 +278,10 @@ static void receive_problem(const HostClient *h, sd_bus_message *answer, const c
         problem_received(message, &problem, h->local ? NULL : h->address);
 }
 
-#define NO_KEY "this host has no ssh key; create one, and add it to authorized_keys on that host"
-
 typedef enum HintCommand {
         HINT_TRUST,
+        HINT_FIRST_TRUST,
+        HINT_AUTHORIZE,
         HINT_SSH,
         HINT_NONE,
 } HintCommand;
@@ -289,7 +290,6 @@ typedef struct Hint {
         const char *words, *hint;
         bool lasting; /* the host refuses, so a retry is useless */
         HintCommand command;
-        bool needs_key;
 } Hint;
 
 /* Returns the hint for a known error message of ssh. */
@@ -297,16 +297,14 @@ static const Hint *hint_for(const char *words) {
         static const Hint table[] = {
                 { "IDENTIFICATION HAS CHANGED", "its ssh host key has changed; compare the keys", true, HINT_TRUST },
                 { "Host key verification failed", "its ssh host key is unknown; check it and trust it", true,
-                  HINT_TRUST },
+                  HINT_FIRST_TRUST },
                 { "Permission denied",
-                  "sshd on that host refuses the login, and its journal says why. Either a rule such as "
-                  "PermitRootLogin= or AllowUsers= excludes the user, or this host's public key is not in the user's "
-                  "authorized_keys, or the key has a passphrase, which a job cannot enter. Check User= in dhetcd.conf "
-                  "against /usr/share/doc/dhetcd/installing.md; try as root",
-                  true, HINT_SSH, true },
+                  "sshd on that host refuses the login, and its journal says why. A rule such as PermitRootLogin= or "
+                  "AllowUsers= may exclude the user; try as root",
+                  true, HINT_AUTHORIZE },
                 { "connect to host",
-                  "check that the host is up and accepts the login; if its sshd listens at another address, set "
-                  "HostName=ETCD-ADDRESS SSH-ADDRESS in the section [ssh] of /etc/dhetcd/dhetcd.conf; try",
+                  "check that the host is up, and that no firewall or bastion is between the nodes. If its sshd has "
+                  "another address or port, \"dhetcd setup\" finds it; try",
                   false, HINT_SSH },
                 { "systemd-stdio-bridge", "install systemd-stdio-bridge on that host", true, HINT_NONE },
         };
@@ -324,23 +322,31 @@ static const char *without_address(const HostClient *h, const char *words) {
         return address && colon && address < colon ? colon + 2 : words;
 }
 
-static const char *advise_on_hint(const HostClient *h, const Hint *hint, const char *ssh) {
-        _cleanup_free_ char *make_key = hint->needs_key ? ssh_command_for_key(h->command) : NULL;
+/* Returns the advice for a hint. Caller frees; NULL on OOM. */
+static char *advise_on_hint(const HostClient *h, const Hint *hint, const char *ssh) {
+        bool is_new = hint->command == HINT_FIRST_TRUST;
 
-        if (make_key)
-                return advise(NO_KEY, "%s", make_key);
-        if (hint->command == HINT_TRUST)
-                return advise(hint->hint, "dhetcd trust %s", h->address);
+        if ((is_new || hint->command == HINT_AUTHORIZE) && !ssh_command_has_key(h->command))
+                return strdup(advise("this host has no ssh key; run", "dhetcd setup %s", h->address));
+        if (is_new && ssh_command_is_of_setup(h->command))
+                return strdup(advise("its ssh host key is unknown; run", "dhetcd setup %s", h->address));
+        if (is_new || hint->command == HINT_TRUST)
+                return strdup(advise(hint->hint, "dhetcd trust %s", h->address));
+        if (hint->command == HINT_AUTHORIZE)
+                return format(
+                        "%s. %s", advise(hint->hint, "%s", ssh),
+                        advise("If that host does not accept this host's key, run", "dhetcd setup %s", h->address));
         if (hint->command == HINT_SSH)
-                return advise(hint->hint, "%s", ssh);
-        return hint->hint;
+                return strdup(advise(hint->hint, "%s", ssh));
+        return strdup(hint->hint);
 }
 
 static int explain_not_reached(HostClient *h, char **reterr) {
         const char *words = host_connection_last_words(h->connection), *greeting = h->connection->greeting;
-        _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command);
+        _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command), *advice = NULL;
         const char *ssh = command ?: "ssh";
         const Hint *hint;
+        int error;
 
         if (h->local)
                 return fail(reterr, -EHOSTUNREACH, "%s: the system bus of this host does not answer; %s", h->address,
@@ -359,10 +365,12 @@ static int explain_not_reached(HostClient *h, char **reterr) {
         if (strncmp(words, "ssh: ", 5) == 0)
                 words += 5;
         words = without_address(h, words);
-        if (!hint)
-                return fail(reterr, -EHOSTUNREACH, "%s: ssh: %s", h->address, words);
-        return fail(reterr, hint->lasting ? -EACCES : -EHOSTUNREACH, "%s: ssh: %s (%s)", h->address, words,
-                    advise_on_hint(h, hint, ssh));
+        error = hint && hint->lasting ? -EACCES : -EHOSTUNREACH;
+        if (hint && !h->without_hints)
+                advice = advise_on_hint(h, hint, ssh);
+        if (!advice)
+                return fail(reterr, error, "%s: ssh: %s", h->address, words);
+        return fail(reterr, error, "%s: ssh: %s (%s)", h->address, words, advice);
 }
 
 static int not_reached(HostClient *h, char **reterr) {

@@ -36,6 +36,8 @@ typedef struct SshOptions {
         unsigned port;
         unsigned connect_timeout; /* seconds */
         char *const *host_names;  /* HostName= of dhetcd.conf */
+        char *const *host_ports;  /* HostPort= */
+        bool without_hints;       /* ssh's failures come without advice, since the caller has its own */
 } SshOptions;
 
 typedef struct HostClient HostClient;

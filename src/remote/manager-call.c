@@ -5,19 +5,15 @@
 #include "basic/error.h"
 #include "basic/json-util.h"
 #include "basic/names.h"
-#include "protocol/probe.h"
 
-int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret, char **reterr) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL, *reply = NULL;
+static int send_call(sd_bus *bus, sd_bus_message *call, uint64_t timeout, const RecordType *type, void *ret,
+                     char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_(probe_failure_done) ProbeFailure failure = {};
         _cleanup_json_ json_t *json = NULL;
         const char *text;
         int r;
-
-        r = sd_bus_message_new_method_call(bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, method);
-        if (r < 0)
-                return r;
 
         r = sd_bus_call(bus, call, timeout, &error, &reply);
         if (r < 0)
@@ -32,4 +28,30 @@ int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const Record
         if (probe_failure_receive(json, &failure))
                 return fail(reterr, -EREMOTEIO, "%s", failure.error);
         return record_read_owned(type, json, ret, reterr);
+}
+
+int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r;
+
+        r = sd_bus_message_new_method_call(bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, method);
+        if (r < 0)
+                return r;
+
+        return send_call(bus, call, timeout, type, ret, reterr);
+}
+
+int manager_resolve(sd_bus *bus, const char *name, uint64_t timeout, ResolveAnswer *ret, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+        int r;
+
+        r = sd_bus_message_new_method_call(bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "Resolve");
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_append(call, "sb", name, /* member= */ 0);
+        if (r < 0)
+                return r;
+
+        return send_call(bus, call, timeout, resolve_answer_type(), ret, reterr);
 }

@@ -125,7 +125,7 @@ int ssh_command(const char *address, const SshOptions *options, char ***ret, cha
         if (r >= 0)
                 r = append_number(&argv, "ServerAliveCountMax", ALIVE_QUESTIONS);
         if (r >= 0)
-                r = append_number(&argv, "Port", options->port);
+                r = append_number(&argv, "Port", host_ports_find(options->host_ports, address, options->port));
         if (r >= 0)
                 r = append_identity(&argv, identity);
         if (r >= 0)
@@ -154,22 +154,22 @@ char *ssh_command_to_type(char *const *argv) {
                       option_of(argv, "Port"), destination);
 }
 
-char *ssh_command_for_key(char *const *argv) {
+bool ssh_command_has_key(char *const *argv) {
         const char *identity = option_of(argv, "IdentityFile");
         glob_t found = {};
         bool has_key;
 
         if (identity)
-                has_key = access(identity, F_OK) >= 0;
-        else { /* root's own configuration may name others */
-                has_key = glob("/root/.ssh/{id_*,config}", GLOB_BRACE, NULL, &found) == 0;
-                globfree(&found);
-        }
-        if (has_key)
-                return NULL;
-        /* Every host accepts ECDSA; one in FIPS mode neither makes nor accepts Ed25519. */
-        return format("ssh-keygen -t %s -N '' -f %s", identity && strstr(identity, "ed25519") ? "ed25519" : "ecdsa",
-                      identity ?: CONFIG_IDENTITY_FILE("ecdsa"));
+                return access(identity, F_OK) >= 0;
+
+        /* Root's own configuration may name other keys. */
+        has_key = glob("/root/.ssh/{id_*,config}", GLOB_BRACE, NULL, &found) == 0;
+        globfree(&found);
+        return has_key;
+}
+
+bool ssh_command_is_of_setup(char *const *argv) {
+        return streq(option_of(argv, "IdentityFile"), CONFIG_IDENTITY_FILE("setup"));
 }
 
 char *ssh_command_user(char *const *argv) {

@@ -4,9 +4,11 @@
 
 #include <libgen.h>
 
+#include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/process.h"
+#include "remote/known-hosts.h"
 
 #define TEXT_SIZE_MAX (1024U * 1024U)
 
@@ -104,4 +106,15 @@ int run_program(const char *const *argv, char **reterr) {
         if (r > 0)
                 return fail(reterr, -EIO, "\"%s\" failed with status %d", command, r);
         return 0;
+}
+
+bool unit_is(const char *question, const char *unit) {
+        _cleanup_free_ char *output = NULL;
+
+        return program_read((const char *const[]){ "systemctl", question, unit, NULL }, PROGRAM_SECONDS, &output) == 0;
+}
+
+char *pinned_name(const Config *c, const char *address) {
+        return known_host_name(host_names_find(c->ssh_host_names, address),
+                               host_ports_find(c->ssh_host_ports, address, c->ssh_port));
 }

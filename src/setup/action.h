@@ -7,6 +7,7 @@
 #include "protocol/setup.h"
 
 #define PROGRAM_SECONDS 60U
+#define DROPIN_PATH CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
 
 typedef struct Action {
         SetupRequest request;
@@ -31,9 +32,17 @@ int store_text(const char *path, const char *text, mode_t mode, char **reterr) _
 /* Runs a program, and fails unless it exits with 0. */
 int run_program(const char *const *argv, char **reterr) _must_check_;
 
+/* Returns systemctl's answer to a question such as "is-enabled". */
+bool unit_is(const char *question, const char *unit);
+
+/* Returns the name under which known_hosts has a host. Caller frees; NULL on OOM. */
+char *pinned_name(const Config *c, const char *address);
+
+int action_survey(Action *a, char **reterr) _must_check_;
 int action_identify(Action *a, char **reterr) _must_check_;
 int action_authorize(Action *a, char **reterr) _must_check_;
 int action_revoke(Action *a, char **reterr) _must_check_;
+int action_revoke_all(Action *a, char **reterr) _must_check_;
 int action_try(Action *a, char **reterr) _must_check_;
 int action_explain(Action *a, char **reterr) _must_check_;
 int action_configure(Action *a, char **reterr) _must_check_;

@@ -6,13 +6,11 @@
 #include <pwd.h>
 
 #include "action.h"
-#include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/event.h"
 #include "basic/fs.h"
 #include "basic/process.h"
 #include "disk/login-keys.h"
-#include "remote/known-hosts.h"
 #include "site-text.h"
 
 #define PKLA_DIR "/etc/polkit-1/localauthority/50-local.d"
@@ -92,14 +90,9 @@ static bool is_authorized(const LoginKey *present, const SetupPeer *peer, const 
         return peer->new_after < 0 || login_key_waits(present, history);
 }
 
-static int authorize_peer(Action *a, LoginFile *file, const SetupPeer *peer, char **reterr) {
+static int authorize_peer(LoginFile *file, const SetupPeer *peer, char **reterr) {
         const LoginKey key = { peer->address, peer->key, peer->from, peer->new_after };
         int r;
-
-        r = action_change(a, "accept the key of %s as %s%s%s", peer->address, a->request.account,
-                          peer->from ? ", from " : "", peer->from ?: "");
-        if (r <= 0)
-                return r;
 
         r = login_file_replace(file, peer->address, &key, reterr);
         if (r < 0)
@@ -110,51 +103,63 @@ static int authorize_peer(Action *a, LoginFile *file, const SetupPeer *peer, cha
         return 0;
 }
 
-static int open_keys(const char *account, bool create, LoginFile *file, LoginKeys *keys, char **reterr) {
-        int r;
+static bool are_all_peers(const Action *a, char *const *addresses) {
+        FOREACH_ITEM (peer, &a->request, peers)
+                if (!peer->absent && !strv_contains(addresses, peer->address))
+                        return false;
+        return true;
+}
 
-        r = login_file_open(account, create, file, reterr);
-        if (r < 0)
-                return r;
+static int note_accepted(Action *a, char *const *addresses) {
+        _cleanup_free_ char *words = strv_join(addresses, ", ");
 
-        r = login_keys_parse(file->text, keys);
-        if (r < 0)
-                return fail_to_read(reterr, r, file->path, 0);
-        return 0;
+        if (!words)
+                return -ENOMEM;
+        if (are_all_peers(a, addresses))
+                return action_change(a, SETUP_CHANGE_ACCEPT, a->request.account);
+        return action_change(a, "accept the key of %s for the account %s", words, a->request.account);
 }
 
 static int authorize_peers(Action *a, char **reterr) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         _cleanup_(login_keys_done) LoginKeys present = {};
         _cleanup_(history_done) History history = {};
+        _cleanup_strv_ char **due = NULL;
         int r;
 
-        r = open_keys(a->request.account, !a->request.dry_run, &file, &present, reterr);
+        r = login_file_open(a->request.account, !a->request.dry_run, &file, reterr);
         if (r < 0)
                 return r;
+
+        r = login_keys_parse(file.text, &present);
+        if (r < 0)
+                return fail_to_read(reterr, r, file.path, 0);
 
         (void) (history_load(HISTORY_PATH, &history, NULL) < 0); /* the doctor reports a damage */
         FOREACH_ITEM (peer, &a->request, peers) {
                 if (peer->absent || is_authorized(login_keys_find(&present, peer->address), peer, &history))
                         continue;
+                if (strv_append(&due, peer->address) < 0)
+                        return -ENOMEM;
 
-                r = authorize_peer(a, &file, peer, reterr);
+                r = a->request.dry_run ? 0 : authorize_peer(&file, peer, reterr);
                 if (r < 0)
                         return r;
         }
-        return 0;
+        return due ? note_accepted(a, due) : 0;
 }
 
-static int pin_peer(Action *a, const SetupPeer *peer, char **reterr) {
+/* Adds the peer to *first_pins if it has no pin yet. A pin that is replaced is a change of its own. */
+static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, char **reterr) {
         const Config *config = a->future;
         _cleanup_free_ char *name = NULL, *text = NULL, *edited = NULL;
         bool replaced;
         int r;
 
         if (strv_length(peer->host_keys) == 0)
-                return a->request.dry_run ? action_change(a, "pin the host key of %s", peer->address) : 0;
+                return a->request.dry_run ? strv_append(first_pins, peer->address) : 0;
 
-        name = known_host_name(host_names_find(config->ssh_host_names, peer->address), config->ssh_port);
+        name = pinned_name(config, peer->address);
         if (!name)
                 return -ENOMEM;
 
@@ -172,8 +177,11 @@ static int pin_peer(Action *a, const SetupPeer *peer, char **reterr) {
         if (streq(edited, text))
                 return 0;
 
-        r = action_change(a, "%s host key of %s", replaced ? "REPLACE the pinned" : "pin the", peer->address);
-        if (r <= 0)
+        if (replaced)
+                r = action_change(a, "REPLACE the pinned host key of %s", peer->address);
+        else
+                r = strv_append(first_pins, peer->address);
+        if (r < 0 || a->request.dry_run)
                 return r;
 
         r = store_text(config->ssh_known_hosts_file, edited, 0644, reterr);
@@ -183,6 +191,24 @@ static int pin_peer(Action *a, const SetupPeer *peer, char **reterr) {
         log_event(EVENT_HOST_TRUSTED, LOG_NOTICE, &(EventContext){ .host = peer->address },
                   "The ssh host key of %s is now trusted%s", peer->address, replaced ? ", in place of another" : "");
         return 0;
+}
+
+static int pin_peers(Action *a, char **reterr) {
+        _cleanup_strv_ char **first_pins = NULL;
+        _cleanup_free_ char *words = NULL;
+
+        FOREACH_ITEM (peer, &a->request, peers) {
+                int r = peer->absent ? 0 : pin_peer(a, peer, &first_pins, reterr);
+                if (r < 0)
+                        return r;
+        }
+        if (!first_pins)
+                return 0;
+        if (are_all_peers(a, first_pins))
+                return action_change(a, SETUP_CHANGE_PIN);
+
+        words = strv_join(first_pins, ", ");
+        return words ? action_change(a, "pin the host key of %s", words) : -ENOMEM;
 }
 
 int action_authorize(Action *a, char **reterr) {
@@ -200,55 +226,5 @@ int action_authorize(Action *a, char **reterr) {
         if (r < 0)
                 return r;
 
-        FOREACH_ITEM (peer, &a->request, peers) {
-                if (peer->absent)
-                        continue;
-
-                r = pin_peer(a, peer, reterr);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
-}
-
-static int revoke_in(Action *a, const char *account, char **reterr) {
-        _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
-        _cleanup_(login_keys_done) LoginKeys present = {};
-        int r;
-
-        r = open_keys(account, /* create= */ false, &file, &present, reterr);
-        if (r < 0)
-                return r;
-
-        FOREACH_ITEM (peer, &a->request, peers) {
-                if (!login_keys_find(&present, peer->address))
-                        continue;
-
-                r = action_change(a, "remove the key of %s from %s", peer->address, file.path);
-                if (r < 0)
-                        return r;
-                if (r == 0)
-                        continue;
-
-                r = login_file_replace(&file, peer->address, NULL, reterr);
-                if (r < 0)
-                        return r;
-
-                log_event(EVENT_HOST_CHANGED, LOG_NOTICE, &(EventContext){}, "The ssh key of %s was removed from %s",
-                          peer->address, file.path);
-        }
-        return 0;
-}
-
-/* An earlier setup may have used the default account. */
-int action_revoke(Action *a, char **reterr) {
-        int r;
-
-        r = revoke_in(a, LOGIN_ACCOUNT, reterr);
-        if (r < 0)
-                return r;
-        if (streq(a->request.account, LOGIN_ACCOUNT))
-                return 0;
-
-        return revoke_in(a, a->request.account, reterr);
+        return pin_peers(a, reterr);
 }

@@ -3,7 +3,6 @@
 /* The settings, the recipients and the timers of this host. */
 
 #include "action.h"
-#include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/event.h"
 #include "basic/process.h"
@@ -12,8 +11,6 @@
 #include "remote/known-hosts.h"
 #include "remote/ssh-command.h"
 #include "site-text.h"
-
-#define DROPIN_PATH CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
 
 static bool is_pinned(const char *name, const char *file) {
         const char *const argv[] = { "ssh-keygen", "-F", name, "-f", file, NULL };
@@ -24,19 +21,19 @@ static bool is_pinned(const char *name, const char *file) {
 
 /* Returns whether this host was prepared by hand to log in there: it has a key, and knows the host's. */
 static bool has_earlier_login(const Config *c, const char *address) {
-        _cleanup_free_ char *name = known_host_name(host_names_find(c->ssh_host_names, address), c->ssh_port);
+        _cleanup_free_ char *name = pinned_name(c, address);
         const SshOptions ssh = { .user = c->ssh_user, .identity_file = c->ssh_identity_file };
-        _cleanup_free_ char *make_key = NULL;
         _cleanup_strv_ char **command = NULL;
 
         if (!name || ssh_command(address, &ssh, &command, NULL) < 0)
                 return false;
 
-        make_key = ssh_command_for_key(command);
-        return !make_key && (is_pinned(name, c->ssh_known_hosts_file) || is_pinned(name, GLOBAL_KNOWN_HOSTS));
+        return ssh_command_has_key(command) &&
+               (is_pinned(name, c->ssh_known_hosts_file) || is_pinned(name, GLOBAL_KNOWN_HOSTS));
 }
 
-/* Returns 1 if the host is to log in with its new key from now on. A member that is left out does not accept it. */
+/* Returns 1 if the host is to log in with its new key from now on. A member that is left out does not accept it,
+ * but the node that replaces a dead member may accept no other. */
 static int uses_new_key(Action *a, const char *dropin) {
         _cleanup_free_ char *login = format("\nUser=%s\nIdentityFile=" LOGIN_IDENTITY_FILE "\n", a->request.account);
 
@@ -46,7 +43,7 @@ static int uses_new_key(Action *a, const char *dropin) {
                 return 1;
 
         FOREACH_ITEM (peer, &a->request, peers)
-                if (peer->absent && peer->new_after < 0 && has_earlier_login(a->own, peer->address))
+                if (peer->absent && !peer->dead && peer->new_after < 0 && has_earlier_login(a->own, peer->address))
                         return action_note(
                                 a, "It keeps its earlier login until %s is set up too, or is no longer a member",
                                 peer->address);
@@ -80,7 +77,7 @@ static int store_settings(Action *a, char **reterr) {
         if (streq(text, present))
                 return 0;
 
-        r = action_change(a, "store %sthe site's settings in " DROPIN_PATH, login ? "its login and " : "");
+        r = action_change(a, SETUP_CHANGE_STORE, login ? "the login and " : "");
         if (r <= 0)
                 return r;
 
@@ -123,7 +120,7 @@ static int store_recipients(Action *a, char **reterr) {
                 return 0;
 
         if (mail)
-                r = action_change(a, "send notifications to %s", mail);
+                r = action_change(a, SETUP_CHANGE_MAIL, mail);
         else
                 r = action_change(a, "copy the recipients of notifications to " NOTIFY_CONF);
         if (r <= 0)
@@ -132,19 +129,13 @@ static int store_recipients(Action *a, char **reterr) {
         return store_text(NOTIFY_CONF, text, 0600, reterr);
 }
 
-static bool unit_is(const char *question, const char *unit) {
-        _cleanup_free_ char *output = NULL;
-
-        return program_read((const char *const[]){ "systemctl", question, unit, NULL }, PROGRAM_SECONDS, &output) == 0;
-}
-
 static int enable_timer(Action *a, const char *timer, char **reterr) {
         int r;
 
         if (!a->request.nights || (unit_is("is-enabled", timer) && unit_is("is-active", timer)))
                 return 0;
 
-        r = action_change(a, "enable %s", timer);
+        r = action_change(a, SETUP_CHANGE_ENABLE, timer);
         if (r <= 0)
                 return r;
 

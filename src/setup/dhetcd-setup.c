@@ -18,8 +18,9 @@ static const struct {
         const char *name;
         int (*run)(Action *a, char **reterr);
 } actions[] = {
-        { SETUP_IDENTIFY, action_identify }, { SETUP_AUTHORIZE, action_authorize }, { SETUP_TRY, action_try },
-        { SETUP_EXPLAIN, action_explain },   { SETUP_CONFIGURE, action_configure }, { SETUP_REVOKE, action_revoke },
+        { SETUP_IDENTIFY, action_identify },     { SETUP_AUTHORIZE, action_authorize }, { SETUP_TRY, action_try },
+        { SETUP_EXPLAIN, action_explain },       { SETUP_CONFIGURE, action_configure }, { SETUP_REVOKE, action_revoke },
+        { SETUP_REVOKE_ALL, action_revoke_all },
 };
 
 static int read_request(SetupRequest *ret, char **reterr) {
@@ -36,7 +37,7 @@ static int read_request(SetupRequest *ret, char **reterr) {
         FOREACH_ITEM (peer, ret, peers)
                 if (address_check(peer->address) < 0)
                         return fail(reterr, -EINVAL, "'%s' is not a valid host address", SHORT(peer->address));
-        if (address_is_local(ret->address) <= 0)
+        if (!streq(ret->action, SETUP_SURVEY) && address_is_local(ret->address) <= 0)
                 return fail(reterr, -EADDRNOTAVAIL,
                             "the login leads to a host that does not have this address; check ~/.ssh/config");
         return 0;
@@ -82,6 +83,8 @@ static int run_action(Action *a, char **reterr) {
         r = read_request(&a->request, reterr);
         if (r < 0)
                 return r;
+        if (streq(a->request.action, SETUP_SURVEY))
+                return action_survey(a, reterr);
 
         if (lock < 0)
                 return fail(reterr, -ENOENT, CONFIG_DIR " cannot be opened; reinstall dhetcd there");
@@ -89,7 +92,7 @@ static int run_action(Action *a, char **reterr) {
                 return fail(reterr, -EBUSY, "another \"dhetcd setup\" or \"dhetcd trust\" is running; try again");
 
         /* No setting may stand in the way of a revocation. */
-        if (!streq(a->request.action, SETUP_REVOKE)) {
+        if (!streq(a->request.action, SETUP_REVOKE) && !streq(a->request.action, SETUP_REVOKE_ALL)) {
                 r = load_settings(a, reterr);
                 if (r < 0)
                         return r;

@@ -9,8 +9,8 @@
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "basic/process.h"
 #include "disk/login-keys.h"
+#include "disk/sshd.h"
 
 #define PUBLIC_FILE LOGIN_IDENTITY_FILE ".pub"
 #define NEW_FILE CONFIG_DIR "/ssh/new-key"
@@ -78,7 +78,7 @@ static int make_key(const char *comment, char **reterr) {
 
 /* A machine that was cloned from another host has that host's key, which the comment shows. */
 static int find_key(Action *a, char **reterr) {
-        const char *comment = pool_format(&a->answer.pool, "dhetcd@%s", a->request.address);
+        const char *comment = pool_format(&a->answer.pool, LOGIN_COMMENT "%s", a->request.address);
         int r;
 
         if (!comment)
@@ -89,7 +89,7 @@ static int find_key(Action *a, char **reterr) {
         if (a->answer.key)
                 return 0;
 
-        r = action_change(a, "create the ssh key " LOGIN_IDENTITY_FILE);
+        r = action_change(a, SETUP_CHANGE_KEY);
         if (r <= 0)
                 return r;
 
@@ -154,21 +154,15 @@ static int add_host_key(const char *public_file, char ***list) {
         return strv_append(list, key);
 }
 
-static int add_configured_host_keys(char ***list) {
-        _cleanup_free_ char *settings = NULL;
-        char *rest;
+static int add_configured_host_keys(const SetupRequest *request, char ***list) {
+        _cleanup_(sshd_done) Sshd sshd = {};
 
-        if (program_read((const char *const[]){ "sshd", "-T", NULL }, PROGRAM_SECONDS, &settings) != 0)
+        if (sshd_ask(request->account, request->address, request->address, &sshd, NULL) < 0)
                 return 0;
 
-        for (rest = settings; rest;) {
-                const char *line = strsep(&rest, "\n");
-                _cleanup_free_ char *path = NULL;
+        STRV_FOREACH (file, sshd.host_key_files) {
+                _cleanup_free_ char *path = format("%s.pub", *file);
 
-                if (strncasecmp(line, "hostkey ", 8) != 0)
-                        continue;
-
-                path = format("%s.pub", line + 8);
                 if (!path || add_host_key(path, list) < 0)
                         return -ENOMEM;
         }
@@ -192,7 +186,7 @@ static int find_host_keys(Action *a, char **reterr) {
         _cleanup_strv_ char **keys = NULL;
         int r;
 
-        r = add_configured_host_keys(&keys);
+        r = add_configured_host_keys(&a->request, &keys);
         if (r < 0)
                 return r;
 

@@ -2,30 +2,98 @@
 
 #include "removal.h"
 
+#include <glob.h>
+
 #include "basic/config.h"
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "basic/problem.h"
+#include "disk/add-timer.h"
 #include "disk/backup/backup-store.h"
 #include "disk/history/history.h"
+#include "disk/lock-file.h"
 #include "disk/set-aside.h"
 
+#define SELF "self"
+
 /* A former member gets no later entries, so its own history cannot tell who is still awaited. */
-int removal_list_awaited(void) {
+static int find_awaited(char ***ret) {
         _cleanup_(history_status_done) HistoryStatus status = {};
         _cleanup_(history_done) History history = {};
         const EntryHost *self;
+        int r;
 
-        if (history_read_own(&history, &status) < 0)
-                return EXIT_FAILURE;
+        r = history_read_own(&history, &status);
+        if (r < 0)
+                return r;
 
         self = entry_own_host(&history.last);
-        if (self && self->left_out && status.state.behind > 0)
-                puts("self");
+        if (self && self->left_out && status.state.behind > 0 && strv_append(ret, SELF) < 0)
+                return -ENOMEM;
         if (!self || !self->member)
-                return EXIT_SUCCESS;
+                return 0;
 
         FOREACH_ITEM (host, &history.last, hosts)
-                if (host != self && host_is_awaited(&status.state, host))
-                        puts(host->address);
+                if (host != self && host_is_awaited(&status.state, host) && strv_append(ret, host->address) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+int removal_list_awaited(void) {
+        _cleanup_strv_ char **awaited = NULL;
+
+        if (find_awaited(&awaited) < 0)
+                return EXIT_FAILURE;
+
+        STRV_FOREACH (address, awaited)
+                puts(*address);
         return EXIT_SUCCESS;
+}
+
+static bool has_open_job(void) {
+        glob_t found = {};
+        int error = glob(DHETCD_JOBS_DIR "/*/open", 0, NULL, &found);
+
+        globfree(&found);
+        return error != GLOB_NOMATCH || path_exists(HOST_LOCK_PATH) != 0;
+}
+
+static int check_no_schedule(char **reterr) {
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
+        int r;
+
+        r = add_timers_read(ADD_TIMERS_DIR, &schedules);
+        if (r < 0)
+                return fail(reterr, r, "its schedules cannot be read: %s", strerror(-r));
+
+        /* A schedule for one date is over once that date has got its job. */
+        FOREACH_ITEM (entry, &schedules, items)
+                if (!entry->last || schedule_retries(&entry->schedule) || !streq(entry->last->on, entry->schedule.on))
+                        return fail(
+                                reterr, -EBUSY, "an addition is scheduled, and needs the keys. %s",
+                                advise("To give it up, run there", "dhetcd unschedule %s", entry->schedule.nodes[0]));
+        return 0;
+}
+
+int removal_check_idle(char **reterr) {
+        _cleanup_strv_ char **awaited = NULL;
+        int r;
+
+        if (has_open_job())
+                return fail(reterr, -EBUSY, "a job is unfinished, and needs the keys; %s",
+                            advise("see", "dhetcd list"));
+
+        r = find_awaited(&awaited);
+        if (r < 0)
+                return fail(reterr, r, "its history cannot be read: %s", strerror(-r));
+        if (strv_contains(awaited, SELF))
+                return fail(reterr, -EBUSY, "it has missed a job, and needs the keys to catch up; %s",
+                            advise("see", "dhetcd doctor"));
+        if (awaited)
+                return fail(reterr, -EBUSY, "a job has left out %s, which is to be updated when it returns. %s",
+                            *awaited, advise("If that host is permanently lost, run", "dhetcd abandon %s", *awaited));
+
+        return check_no_schedule(reterr);
 }
 
 static int list_backup_directory(void) {

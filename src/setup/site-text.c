@@ -16,9 +16,21 @@ static int find_own(void *userdata, const char *section, const char *name, const
         return source && streq(section, s->section) && streq(name, s->name) ? -EEXIST : 0;
 }
 
+/* The value and the items begin with an address and a space. */
+static bool has_line_for(char *const *list, const char *value) {
+        STRV_FOREACH (item, list)
+                if (strncmp(*item, value, strcspn(value, " ") + 1) == 0)
+                        return true;
+        return false;
+}
+
 static bool is_copied(const SetupSetting *s, const Config *own) {
         if (streq(s->name, "User") || streq(s->name, "IdentityFile") || streq(s->name, "KnownHostsFile"))
                 return false;
+        if (streq(s->name, "HostName"))
+                return !has_line_for(own->ssh_host_names, s->value);
+        if (streq(s->name, "HostPort"))
+                return !has_line_for(own->ssh_host_ports, s->value);
         /* A host finds its own certificates, and must not be sent to a folder for backups that it lacks. */
         if ((streq(s->section, "etcd") && !streq(s->name, "DataDirectory")) || streq(s->name, "Directory"))
                 if (access(s->value, F_OK) < 0)
@@ -72,6 +84,20 @@ int site_dropin(const SetupRequest *request, const Config *own, bool login, char
 
         *ret = TAKE_PTR(text);
         return 0;
+}
+
+char *dropin_without_login(const char *text) {
+        char *edited = calloc(1, strlen(text) + 1), *out = edited;
+
+        while (edited && *text) {
+                size_t n = strcspn(text, "\n");
+
+                n += text[n] == '\n';
+                if (strncmp(text, "User=", 5) != 0 && strncmp(text, "IdentityFile=", 13) != 0)
+                        out = mempcpy(out, text, n);
+                text += n;
+        }
+        return edited;
 }
 
 /* ---- notify.conf ---- */

@@ -9,6 +9,9 @@
 /* Returns the drop-in: the site's settings that the host does not set itself, and with `login` its account and key. */
 int site_dropin(const SetupRequest *request, const Config *own, bool login, char **ret) _must_check_;
 
+/* Returns the drop-in without the account and the key; NULL on OOM. */
+char *dropin_without_login(const char *text);
+
 /* Returns notify.conf with this recipient in place of the earlier ones; NULL on OOM. */
 char *notify_with_mail(const char *text, const char *mail);
 

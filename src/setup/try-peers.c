@@ -37,6 +37,8 @@ int action_try(Action *a, char **reterr) {
                 .port = c->ssh_port,
                 .connect_timeout = c->ssh_connect_timeout_sec,
                 .host_names = c->ssh_host_names,
+                .host_ports = c->ssh_host_ports,
+                .without_hints = true,
         };
         Trial *trials = pool_calloc(&a->answer.pool, a->request.n_peers, sizeof(Trial));
         SetupAnswer *answer = &a->answer;
@@ -54,7 +56,8 @@ int action_try(Action *a, char **reterr) {
         for (Trial *t = trials; t < trials + n; t++) {
                 if (t->error < 0)
                         answer->refusals[answer->n_refusals++] =
-                                (SetupRefusal){ t->address, pool_text(&answer->pool, error_text(t->why, t->error)) };
+                                (SetupRefusal){ t->address, pool_text(&answer->pool, error_text(t->why, t->error)),
+                                                t->error == -EHOSTUNREACH || t->error == -ETIMEDOUT };
                 free(t->why);
         }
         return 0;

@@ -18,6 +18,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
 
         MUST(login_keys_replace(text, key.address, NULL, &without) >= 0 && login_keys_parse(without, &left) >= 0);
         MUST(!login_keys_find(&left, key.address));
+        MUST(login_keys_find_line(text, key.address, NULL) > 0 || !login_keys_find(&before, key.address));
         MUST(streq(without, text) == !login_keys_find(&before, key.address));
 
         /* The new line follows all others, and reads back as the same key. */

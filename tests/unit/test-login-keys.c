@@ -89,6 +89,17 @@ static void test_pins(void **state) {
         assert_string_equal(again, after);
 }
 
+static void test_copies(void **state) {
+        static const char text[] =
+                "# " OTHER "\r\n" KEY " dhetcd@10.0.0.22\r\n  no-pty " OTHER "\r\n" KEY " dhetcd@10.0.0.3";
+
+        assert_int_equal(login_keys_find_line(text, "10.0.0.2", OTHER), 3);
+        assert_int_equal(login_keys_find_line(text, "10.0.0.2", NULL), 0);
+        assert_int_equal(login_keys_find_line(text, "10.0.0.22", NULL), 2);
+        assert_int_equal(login_keys_find_line(text, "10.0.0.3", NULL), 4);
+        assert_int_equal(login_keys_find_line(FOREIGN, "10.0.0.22", NULL), 4);
+}
+
 static void test_recipients(void **state) {
         static const char *const table[][2] = {
                 { "", "MAIL_TO=a@b\n" },
@@ -140,7 +151,7 @@ int main(void) {
                 cmocka_unit_test(test_other_lines_stay), cmocka_unit_test(test_invalid_keys),
                 cmocka_unit_test(test_named_keys),       cmocka_unit_test(test_pins),
                 cmocka_unit_test(test_recipients),       cmocka_unit_test(test_settings),
-                cmocka_unit_test(test_line_ends),
+                cmocka_unit_test(test_line_ends),        cmocka_unit_test(test_copies),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

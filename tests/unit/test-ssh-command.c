@@ -127,7 +127,7 @@ static void test_to_type(void **state) {
         SshOptions options = {
                 .user = "root", .identity_file = "/nowhere/id", .known_hosts = "/etc/dhetcd/known_hosts", .port = 2222
         };
-        _cleanup_free_ char *plain = NULL, *full = NULL, *make = NULL;
+        _cleanup_free_ char *plain = NULL, *full = NULL;
         _cleanup_strv_ char **argv = NULL, **more = NULL;
 
         assert_int_equal(ssh_command("10.128.1.150", &plain_options, &argv, NULL), 0);
@@ -138,8 +138,7 @@ static void test_to_type(void **state) {
         assert_string_equal(full,
                             "ssh -i /nowhere/id -o IdentitiesOnly=yes -o UserKnownHostsFile=/etc/dhetcd/known_hosts "
                             "-p 2222 root@10.128.1.150");
-        make = ssh_command_for_key(more);
-        assert_string_equal(make, "ssh-keygen -t ecdsa -N '' -f /nowhere/id");
+        assert_false(ssh_command_has_key(more));
 }
 
 static void test_wrapper(void **state) {

@@ -37,27 +37,6 @@ static char **read_process_file(pid_t pid, const char *name, int delimiter) {
         return TAKE_PTR(list);
 }
 
-int operator_become_root(bool ask_password) {
-        _cleanup_strv_ char **typed = read_process_file(getpid(), "cmdline", '\0');
-        _cleanup_free_ char *self = realpath("/proc/self/exe", NULL);
-        _cleanup_free_ const char **argv = calloc(strv_length(typed) + 4, sizeof(char *));
-        size_t n = 0;
-
-        if (!typed || !self || !argv)
-                return -ENOMEM;
-
-        argv[n++] = "sudo";
-        if (!ask_password)
-                argv[n++] = "-n";
-        argv[n++] = "--";
-        argv[n++] = self;
-        STRV_FOREACH (word, typed + 1)
-                argv[n++] = *word;
-
-        execvp(argv[0], (char **) argv);
-        return -errno;
-}
-
 /* ---- who it is ---- */
 
 static const char *find_prefixed(char *const *list, const char *prefix) {
@@ -114,7 +93,7 @@ int operator_find(Operator *ret) {
         const char *name = getenv("SUDO_USER");
         const struct passwd *user = name ? getpwnam(name) : NULL;
 
-        if (!user || user->pw_uid == 0)
+        if (!user || user->pw_uid == 0 || geteuid() != 0)
                 return 0;
 
         *ret = (Operator){ .name = strdup(user->pw_name), .uid = user->pw_uid, .gid = user->pw_gid };
@@ -129,6 +108,21 @@ bool operator_is_denied_a_shell(const Operator *o) {
         _cleanup_free_ char *output = NULL;
 
         return o->name && program_read(argv, SUDO_SECONDS, &output) != 0;
+}
+
+/* sudo lists the defaults that apply to the account, and the options of each of its rules. */
+bool operator_input_is_logged(const Operator *o) {
+        const char *const argv[] = { "sudo", "-n", "-ll", "-U", o->name, NULL };
+        _cleanup_free_ char *output = NULL;
+        char *rest = NULL;
+
+        if (!o->name || program_read(argv, SUDO_SECONDS, &output) != 0)
+                return false;
+
+        for (const char *word = strtok_r(output, ", \t\n", &rest); word; word = strtok_r(NULL, ", \t\n", &rest))
+                if (streq(word, "log_input") || streq(word, "log_ttyin"))
+                        return true;
+        return false;
 }
 
 /* ---- programs ---- */
@@ -177,6 +171,31 @@ static char *read_program(const Operator *o, const char *program, const char *op
         if (read_open_file(output, OUTPUT_SIZE_MAX, &text, NULL) < 0)
                 return NULL;
         return text;
+}
+
+void ssh_habits_done(SshHabits *h) {
+        free(h->host_name);
+        free(h->checking);
+}
+
+void ssh_habits_parse(char *text, SshHabits *ret) {
+        for (char *rest = text; rest;) {
+                char *value = strsep(&rest, "\n");
+                const char *name = strsep(&value, " ");
+
+                if (streq(name, "hostname") && !ret->host_name)
+                        ret->host_name = copy_or_null(value);
+                if (streq(name, "stricthostkeychecking") && !ret->checking)
+                        ret->checking = copy_or_null(value);
+                if (streq(name, "proxyjump") || streq(name, "proxycommand"))
+                        ret->proxied = !streq(value, "none");
+        }
+}
+
+void operator_ssh_habits(const Operator *o, const char *destination, SshHabits *ret) {
+        _cleanup_free_ char *all = read_program(o, "ssh", "-G", destination);
+
+        ssh_habits_parse(all, ret);
 }
 
 /* Returns the settings that decide whether a login to that destination succeeds. */

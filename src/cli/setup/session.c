@@ -2,6 +2,7 @@
 
 #include "session.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -12,17 +13,23 @@
 #include "basic/error.h"
 #include "basic/problem.h"
 #include "basic/string-util.h"
+#include "terminal.h"
 
 #define DONE "@dhetcd-done "
+#define LOGIN "@dhetcd-login "
+#define ELSEWHERE "@dhetcd-elsewhere "
 #define PROMPT "@dhetcd-password"
 #define HELPER DHETCD_LIBEXEC_DIR "/dhetcd-setup"
 
 #define LOGIN_SECONDS 300U /* a person may have to answer ssh */
 #define OUTPUT_SIZE_MAX (1024U * 1024U)
+#define MESSAGES_SIZE_MAX (64U * 1024U)
 #define TICK_MSEC 200
+#define QUESTION_PAUSE_USEC USEC_PER_SEC
 #define END_TICKS 100U
 #define END_TICK_USEC 20000U
 #define PASSWORD_TRIES 3U
+#define QUESTIONS_MAX 16U
 #define SHOWN_LINES 3U
 
 /* Both scripts pass through the operator's login shell in single quotes. So that every shell leaves them as they are,
@@ -44,44 +51,92 @@
         "put_rpm() { if command -v dnf >/dev/null; then by_dnf; else apart rpm -U --replacepkgs \"$f\"; fi; }; "       \
         "put() { d=$(mktemp -d) && chmod 755 \"$d\" && f=$d/dhetcd.$1 && head -c \"$size\" >\"$f\" && "                \
                 "[ \"$(wc -c <\"$f\")\" -eq \"$size\" ] || exit 1; "                                                   \
-                "\"put_$1\"; s=$?; tail -n 40 \"$d/log\"; clean; return $s; }; "                                       \
+                "\"put_$1\"; s=$?; tail -n 400 \"$d/log\"; clean; return $s; }; "                                      \
+        "find_sshd() { o=; for u in ssh sshd; do p=$(systemctl show -p MainPID --value $u.service); "                  \
+                "[ \"${p:-0}\" = 0 ] || o=$(xargs -0 </proc/$p/cmdline); "                                             \
+                "systemctl -q is-active $u.socket && systemctl show -p Listen $u.socket; done; "                       \
+                "o=${o%% ?listener*}; case $o in *\" -\"*) o=-${o#* -};; *) o=;; esac; }; "                            \
+        "ask_sshd() { echo " SESSION_HOME "$(getent passwd \"$1\" | cut -d: -f6); find_sshd; set -f; "                 \
+                "sshd -T -C \"$2\" $o || sshd -T -C \"$2\"; }; "                                                       \
         "echo; echo " DONE "0; "                                                                                       \
         "while read -r command size; do case $command in "                                                             \
                 "version) [ -x " HELPER " ] && echo " SESSION_HAS_HELPER "; "                                          \
                         "[ -e /etc/debian_version ] && echo " SESSION_IS_DEBIAN "; dhetcd --version </dev/null;; "     \
+                "sshd) read -r a c; (ask_sshd \"$a\" \"$c\") </dev/null 2>/dev/null;; "                                \
+                "habits) read -r a; ssh -G \"$a\" </dev/null 2>/dev/null;; "                                           \
+                "plan) read -r a; dhetcd --json=short plan $a </dev/null 2>/dev/null;; "                               \
                 "deb|rpm) put \"$command\";; "                                                                         \
                 "request) head -c \"$size\" | " HELPER " request;; "                                                   \
                 "*) exit 1;; "                                                                                         \
         "esac; s=$?; echo; echo " DONE "$s; done"
 
+/* With -p, sudo would show that prompt for every question of PAM. SUDO_PROMPT replaces only "Password:". */
 #define LOGIN_SCRIPT                                                                                                   \
-        "exec 2>&1; [ -t 0 ] && stty raw -echo; [ \"$(id -u)\" = 0 ] && exec sh -c \"$1\"; "                           \
-        "LC_ALL=C exec sudo -S -p " PROMPT " sh -c \"$1\""
+        "exec 2>&1; [ -t 0 ] && stty raw -echo; "                                                                      \
+        "has() { PATH=$PATH:/usr/sbin:/sbin; [ -n \"$(ip -o addr show to $1)\" ] || "                                  \
+                "case \" $(hostname -I) \" in *\" $1 \"*) ;; *) false;; esac; }; "                                     \
+        "echo; [ -z \"$2\" ] || (has $2) </dev/null 2>/dev/null || { echo " ELSEWHERE "$(uname -n); exit 1; }; "       \
+        "echo " LOGIN "$SSH_CONNECTION.; [ \"$(id -u)\" = 0 ] && exec sh -c \"$1\"; "                                  \
+        "export LC_ALL=C SUDO_PROMPT=" PROMPT "; exec sudo -S sh -c \"$1\""
 /* clang-format on */
 
 struct Session {
         pid_t pid; /* 0 once the process has ended */
         int status;
-        int fd;
-        char *output; /* the output since the last command */
+        int fd; /* does not block */
+        bool is_terminal;
+        char *output; /* the host's output since the last command */
         size_t size;
+
+        /* ssh's own messages are kept apart, so that none is taken for the host's. */
+        int messages_fd;
+        char messages[MESSAGES_SIZE_MAX + 1];
+        SessionWay way;
 };
 
-/* How ssh is run. */
+/* One try of a login. */
 typedef struct Attempt {
+        const char *destination, *address;
         bool terminal; /* for sudo's requiretty */
         bool as_root;  /* with root's own login in place of the operator's */
+
+        bool takes_new_keys; /* ssh accepts an unknown host key without asking */
+        bool at_sudo;        /* the login script has started sudo */
+        bool after_password; /* the last answer was the password */
+        unsigned passwords, questions;
 } Attempt;
 
 static void forget_password(Login *login) {
-        if (login->password)
-                explicit_bzero(login->password, strlen(login->password));
-        free(TAKE_PTR(login->password));
+        login->password = secret_free(login->password);
 }
 
 void login_done(Login *login) {
         operator_done(&login->operator);
         forget_password(login);
+}
+
+const SessionWay *session_way(const Session *s) {
+        return &s->way;
+}
+
+/* Keeps the newest messages. */
+static void receive_messages(Session *s) {
+        size_t size = strlen(s->messages);
+        ssize_t n;
+
+        if (s->messages_fd < 0)
+                return;
+        if (size > MESSAGES_SIZE_MAX / 2) {
+                memmove(s->messages, s->messages + size - MESSAGES_SIZE_MAX / 2, MESSAGES_SIZE_MAX / 2 + 1);
+                size = MESSAGES_SIZE_MAX / 2;
+        }
+
+        n = read(s->messages_fd, s->messages + size, MESSAGES_SIZE_MAX - size);
+        if (n == 0)
+                close(TAKE_FD(s->messages_fd));
+        for (; n > 0; n--, size++)
+                s->messages[size] = s->messages[size] ?: ' ';
+        s->messages[size] = '\0';
 }
 
 static bool has_ended(Session *s) {
@@ -98,6 +153,10 @@ static void end_process(Session *s) {
                         (void) kill(s->pid, SIGTERM);
                 (void) usleep(END_TICK_USEC);
         }
+
+        receive_messages(s);
+        closep(&s->messages_fd);
+        s->messages_fd = -EBADF;
 }
 
 Session *session_free(Session *s) {
@@ -141,7 +200,7 @@ static int receive(Session *s) {
         if (s->size == OUTPUT_SIZE_MAX)
                 return -E2BIG;
 
-        n = recv(s->fd, s->output + s->size, OUTPUT_SIZE_MAX - s->size, MSG_DONTWAIT);
+        n = read(s->fd, s->output + s->size, OUTPUT_SIZE_MAX - s->size);
         if (n < 0 && (errno == EAGAIN || errno == EINTR))
                 return 0;
         if (n <= 0)
@@ -156,15 +215,17 @@ static int receive(Session *s) {
 
 /* Waits a moment for output, or for room to send. ssh's helpers may keep the socket open after ssh has ended. */
 static int wait_for_stream(Session *s, short events, uint64_t deadline) {
-        struct pollfd p = { s->fd, events };
+        struct pollfd p[] = { { s->fd, events }, { s->messages_fd, POLLIN } };
 
         if (now_boot() >= deadline)
                 return -ETIMEDOUT;
-        if (poll(&p, 1, TICK_MSEC) < 0 && errno != EINTR)
+        if (poll(p, ELEMENTSOF(p), TICK_MSEC) < 0 && errno != EINTR)
                 return -errno;
-        if (p.revents & (POLLIN | POLLHUP | POLLERR))
+
+        receive_messages(s);
+        if (p->revents & (POLLIN | POLLHUP | POLLERR))
                 return receive(s);
-        if (p.revents == 0 && has_ended(s))
+        if (p->revents == 0 && has_ended(s))
                 return -ECONNRESET;
         return 0;
 }
@@ -178,7 +239,7 @@ static int send_all(Session *s, const char *data, size_t size, uint64_t deadline
                 if (r < 0)
                         return r;
 
-                n = send(s->fd, data, size, MSG_DONTWAIT | MSG_NOSIGNAL);
+                n = s->is_terminal ? write(s->fd, data, size) : send(s->fd, data, size, MSG_NOSIGNAL);
                 if (n < 0) /* after the other end has closed, its last output is still to be read */
                         continue;
 
@@ -200,163 +261,387 @@ static int take_status(Session *s) {
         return (int) (strtoul(number, NULL, 10) & 0xff);
 }
 
-/* ---- the login ---- */
+/* ---- starting ---- */
 
-static int spawn_ssh(const Login *login, const char *destination, Attempt how, int fd, pid_t *ret) {
-        _cleanup_free_ char *timeout = format("-oConnectTimeout=%u", login->connect_timeout);
-        /* Nothing is forwarded, and no connection is left for later. */
-        const char *const argv[] = {
+/* With StrictHostKeyChecking=no, ssh warns of a changed host key and goes on, also in a connection that is shared. */
+static int append_checking(const char *checking, char ***argv) {
+        if (streq(checking, "ask") || streq(checking, "true") || streq(checking, "accept-new"))
+                return 0;
+        if (strv_append(argv, "-oControlPath=none") < 0)
+                return -ENOMEM;
+
+        return strv_append(argv, checking ? "-oStrictHostKeyChecking=accept-new" : "-oStrictHostKeyChecking=yes");
+}
+
+static int spawn_ssh(const Login *login, Attempt *a, Session *s, int fd, int messages_fd) {
+        const Operator *who = a->as_root ? NULL : &login->operator;
+        /* Nothing is forwarded, no connection is left for later, and no setting hides a warning. */
+        const char *const fixed[] = {
                 "ssh",
                 "-ax",
-                how.terminal ? "-tt" : "-T",
+                a->terminal ? "-tt" : "-T",
                 "-enone",
                 "-oClearAllForwardings=yes",
                 "-oControlMaster=no",
                 "-oRemoteCommand=none",
+                "-oLogLevel=INFO",
                 "-oServerAliveInterval=15",
-                timeout,
-                login->ask_password && !how.as_root ? "-oBatchMode=no" : "-oBatchMode=yes",
-                "--",
-                destination,
-                "sh -c '" LOGIN_SCRIPT "' sh '" ROOT_SCRIPT "'",
+                PURPOSE("-oConnectTimeout=%u", login->connect_timeout),
+                !login->remedy && !a->as_root ? "-oBatchMode=no" : "-oBatchMode=yes",
                 NULL,
         };
+        _cleanup_free_ char *command = format("sh -c '%s' sh '%s' %s", LOGIN_SCRIPT, ROOT_SCRIPT, a->address);
+        _cleanup_strv_ char **argv = strv_copy((char *const *) fixed);
+        _cleanup_(ssh_habits_done) SshHabits habits = {};
 
-        if (!timeout)
+        operator_ssh_habits(who, a->destination, &habits);
+        a->takes_new_keys = !streq(habits.checking, "ask") && !streq(habits.checking, "true");
+        s->way.proxied = habits.proxied;
+
+        if (!command || !argv || append_checking(habits.checking, &argv) < 0 || strv_append(&argv, "--") < 0 ||
+            strv_append(&argv, a->destination) < 0 || strv_append(&argv, command) < 0)
                 return -ENOMEM;
-        return operator_spawn(how.as_root ? NULL : &login->operator, argv, fd, fd, ret);
+
+        return operator_spawn(who, (const char *const *) argv, fd, messages_fd, &s->pid);
 }
 
-static int start(const Login *login, const char *destination, Attempt how, Session *s) {
-        _cleanup_close_ int theirs = -EBADF;
+static int open_stream(int *ret_ours, int *ret_theirs) {
         int pair[2];
 
         if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
                 return -errno;
 
-        s->fd = pair[0];
-        theirs = pair[1];
+        *ret_ours = pair[0];
+        *ret_theirs = pair[1];
+        return fcntl(*ret_ours, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
+}
+
+static int open_terminal_pair(int *ret_ours, int *ret_theirs) {
+        char name[64];
+
+        *ret_ours = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK);
+        if (*ret_ours < 0 || unlockpt(*ret_ours) < 0 || ptsname_r(*ret_ours, name, sizeof(name)) != 0)
+                return -errno;
+
+        *ret_theirs = open(name, O_RDWR | O_NOCTTY | O_CLOEXEC);
+        return *ret_theirs < 0 ? -errno : 0;
+}
+
+/* This host's sudo does not get the operator's terminal, from which it would read, and might log, all that he types. */
+static int spawn_local(Session *s, int fd) {
+        const char *const argv[] = {
+                "setsid", s->is_terminal ? "-wc" : "-w", "sh", "-c", (LOGIN_SCRIPT), "sh", (ROOT_SCRIPT), NULL,
+        };
+
+        return operator_spawn(NULL, argv, fd, fd, &s->pid);
+}
+
+static int start(const Login *login, Attempt *a, Session *s) {
+        _cleanup_close_ int fd = -EBADF, messages_fd = -EBADF;
+        int r;
+
         clear_output(s);
-        if (destination)
-                return spawn_ssh(login, destination, how, theirs, &s->pid);
-        return operator_spawn(NULL, (const char *const[]){ "sh", "-c", (ROOT_SCRIPT), NULL }, theirs, theirs, &s->pid);
+        s->messages[0] = '\0';
+
+        s->is_terminal = a->terminal && !a->destination;
+        r = (s->is_terminal ? open_terminal_pair : open_stream)(&s->fd, &fd);
+        if (r < 0)
+                return r;
+        if (!a->destination)
+                return spawn_local(s, fd);
+
+        r = open_stream(&s->messages_fd, &messages_fd);
+        if (r < 0)
+                return r;
+
+        return spawn_ssh(login, a, s, fd, messages_fd);
 }
 
-/* getpass() turns the terminal's echo on again when it returns. After a signal, the operator's shell does that. */
-static int ask_password(Login *login, const char *destination, bool again) {
-        _cleanup_free_ char *prompt = NULL;
-        char *typed;
-
-        if (again)
-                prompt = format("That password was not accepted. Password for sudo on %s: ", destination);
-        else
-                prompt = format("Password for sudo on %s (it is tried on the next hosts too): ", destination);
-        if (!prompt)
-                return -ENOMEM;
-
-        typed = getpass(prompt);
-        if (!typed || *typed == '\0')
-                return -ENOKEY;
-
-        forget_password(login);
-        login->password = format("%s\n", typed);
-        explicit_bzero(typed, strlen(typed));
-        return login->password ? 0 : -ENOMEM;
+/* The ssh of a jump host does not get our options, and may only warn. */
+static bool has_key_warning(const Session *s) {
+        return strstr(s->messages, "HOST IDENTIFICATION HAS CHANGED") || strstr(s->messages, "REVOKED HOST KEY") ||
+               strstr(s->messages, "differs from the key for the IP address");
 }
 
-static int answer_sudo(Login *login, const char *destination, unsigned tries, Session *s) {
-        if (!login->ask_password)
-                return -ENOKEY;
-        if (tries == PASSWORD_TRIES)
+/* Reads the line with which the login script starts sudo. Only the output after it can be a question of sudo. */
+static int take_login(Login *login, Attempt *a, Session *s) {
+        char *line = strstr(s->output, "\n" LOGIN), *end = line ? strchr(line + 1, '\n') : NULL;
+        SshdListener *l = &s->way.listener;
+        char port[6] = "";
+
+        if (strstr(s->output, "\n" ELSEWHERE) && s->output[s->size - 1] == '\n')
+                return -EADDRNOTAVAIL;
+        if (!end)
+                return 0;
+
+        receive_messages(s);
+        if (has_key_warning(s))
+                return -EKEYREVOKED;
+
+        /* Nobody has checked this key, so the operator decides whether the host gets his password. */
+        if (a->takes_new_keys && strstr(s->messages, "Permanently added")) {
+                fprintf(stderr, "%s: Warning: your ssh did not know its host key, and has accepted it unchecked.\n",
+                        a->address);
+                forget_password(login);
+        }
+
+        *end = '\0';
+        if (!a->destination || sscanf(line + strlen("\n" LOGIN), "%*s %*s %45s %5[0-9]", l->address, port) != 2 ||
+            address_check(l->address) < 0)
+                *l->address = '\0';
+        l->port = (unsigned) strtoul(port, NULL, 10) & 0xffff;
+
+        *end = '\n';
+        s->size -= (size_t) (end - s->output);
+        memmove(s->output, end, s->size + 1);
+        a->at_sudo = true;
+        return 0;
+}
+
+/* ---- sudo's questions ---- */
+
+static const char *host_name(const Attempt *a) {
+        return a->destination ?: "this host";
+}
+
+/* A question is a line that is not finished. */
+static const char *open_line(const Session *s) {
+        const char *end = strrchr(s->output, '\n');
+
+        return end ? end + 1 : s->output;
+}
+
+/* sudo-rs shows PAM's question after its own prompt. */
+static bool asks_for_password(const char *line) {
+        const char *own_end = strchr(line, ']');
+
+        return streq(line, PROMPT) || (strncmp(line, "[sudo", 5) == 0 && streq(own_end, "] Password: "));
+}
+
+static bool has_letters(const char *from, const char *to) {
+        for (; from < to; from++)
+                if (isalpha((unsigned char) *from))
+                        return true;
+        return false;
+}
+
+/* Shows what sudo has said before its question, such as a menu, or why it asks again. */
+static void print_finished_lines(const Attempt *a, const Session *s) {
+        for (const char *line = s->output, *end; (end = strchr(line, '\n')); line = end + 1) {
+                _cleanup_free_ char *text = has_letters(line, end) ? strndup(line, (size_t) (end - line)) : NULL;
+
+                if (text)
+                        fprintf(stderr, "%s: %s\n", host_name(a), SHORT(text));
+        }
+}
+
+/* A question may have ended while the operator typed. The answer would then reach the command, and its log. */
+static int send_answer(Session *s, const char *answer) {
+        size_t asked = s->size;
+        int r;
+
+        r = receive(s);
+        if (r < 0 || s->size != asked)
+                return r;
+
+        clear_output(s);
+        return send_all(s, answer, strlen(answer), now_boot() + LOGIN_SECONDS * USEC_PER_SEC);
+}
+
+/* The answer is used once, and is not kept. */
+static int relay_question(Attempt *a, Session *s, const char *question) {
+        _cleanup_(secret_freep) char *answer = NULL;
+        int r;
+
+        print_finished_lines(a, s);
+        r = terminal_ask_secret(PURPOSE("sudo on %s asks: %s", host_name(a), SHORT(question)), LOGIN_SECONDS, &answer);
+        if (r < 0)
+                return r;
+
+        a->after_password = false;
+        return send_answer(s, answer);
+}
+
+static int give_password(Login *login, Attempt *a, Session *s) {
+        int r;
+
+        if (a->passwords == PASSWORD_TRIES)
                 return -EKEYREJECTED;
 
-        if (!login->password || tries > 0) {
-                int r = ask_password(login, destination, tries > 0);
+        if (a->passwords > 0) {
+                print_finished_lines(a, s);
+                forget_password(login);
+        }
+        if (!login->password) {
+                r = terminal_ask_secret(PURPOSE("Password for sudo on %s%s: ", host_name(a),
+                                                a->passwords > 0 ? "" : " (it is tried on the next hosts too)"),
+                                        LOGIN_SECONDS, &login->password);
                 if (r < 0)
                         return r;
         }
 
-        clear_output(s);
-        return send_all(s, login->password, strlen(login->password), now_boot() + LOGIN_SECONDS * USEC_PER_SEC);
+        a->passwords++;
+        a->after_password = true;
+        return send_answer(s, login->password);
 }
 
-static int attempt_login(Login *login, const char *destination, Attempt how, Session *s) {
-        uint64_t deadline = now_boot() + LOGIN_SECONDS * USEC_PER_SEC;
-        unsigned tries = 0;
+static int answer_sudo(Login *login, Attempt *a, Session *s) {
+        const char *line = open_line(s);
+
+        if (login->remedy)
+                return -ENOKEY;
+        if (a->questions++ == QUESTIONS_MAX)
+                return -EKEYREJECTED;
+        if (!asks_for_password(line))
+                return relay_question(a, s, line);
+
+        /* With passprompt_override, sudo's second question looks like its first. Only a complaint between the two
+         * means that the password was wrong. */
+        if (a->after_password && !has_letters(s->output, line))
+                return relay_question(a, s, "(a second question, whose text sudo hides): ");
+
+        return give_password(login, a, s);
+}
+
+/* ---- the login ---- */
+
+static int wait_for_root(Login *login, Attempt *a, Session *s) {
+        uint64_t changed = now_boot(), deadline = changed + LOGIN_SECONDS * USEC_PER_SEC;
+
+        for (;;) {
+                size_t size = s->size;
+                const char *line;
+                int r;
+
+                r = wait_for_stream(s, POLLIN, deadline);
+                if (r < 0)
+                        return r;
+                if (s->size != size)
+                        changed = now_boot();
+
+                r = a->at_sudo ? 0 : take_login(login, a, s);
+                if (r < 0)
+                        return r;
+                if (!a->at_sudo)
+                        continue;
+                if (take_status(s) >= 0)
+                        return 0;
+
+                line = open_line(s);
+                if (!has_letters(line, s->output + s->size))
+                        continue;
+                if (!asks_for_password(line) && (*line == '@' || now_boot() < changed + QUESTION_PAUSE_USEC))
+                        continue;
+
+                r = answer_sudo(login, a, s);
+                if (r < 0)
+                        return r;
+
+                deadline = now_boot() + LOGIN_SECONDS * USEC_PER_SEC;
+        }
+}
+
+static int attempt_login(Login *login, Attempt a, Session *s) {
         int r;
 
-        r = start(login, destination, how, s);
+        r = start(login, &a, s);
         if (r < 0)
                 return r;
 
-        while (take_status(s) < 0) {
-                if (strstr(s->output, PROMPT))
-                        r = answer_sudo(login, destination, tries++, s);
-                else
-                        r = wait_for_stream(s, POLLIN, deadline);
-                if (r < 0) {
-                        if (tries > 0) /* a password that may be wrong would count as a failure on each further host */
-                                forget_password(login);
-                        end_process(s);
-                        return r;
-                }
-        }
-        return 0;
+        r = wait_for_root(login, &a, s);
+        if (r >= 0)
+                return 0;
+
+        if (a.passwords > 0) /* a password that may be wrong would count as a failure on each further host */
+                forget_password(login);
+        end_process(s);
+        return r == -ECONNRESET && !a.at_sudo && has_key_warning(s) ? -EKEYREVOKED : r;
 }
 
 static bool ssh_has_failed(const Session *s) {
         return WIFEXITED(s->status) && WEXITSTATUS(s->status) == 255;
 }
 
-static int explain_login(const Login *login, const char *destination, const Session *s, int error, char **reterr) {
-        if (error == -ENOKEY && login->ask_password)
-                return fail(reterr, error, "sudo needs a password there, and none was given");
-        if (error == -ENOKEY)
+static const char *quote_ssh(const Session *s) {
+        return output_quote("ssh", *s->messages ? s->messages : s->output);
+}
+
+static int explain_elsewhere(const char *destination, Session *s, char **reterr) {
+        char *name = strstr(s->output, "\n" ELSEWHERE) + strlen("\n" ELSEWHERE);
+
+        name[strcspn(name, "\r\n")] = '\0';
+        return fail(reterr, -EADDRNOTAVAIL,
+                    "\"ssh %s\" leads to the host %s, which does not show this address; check ~/.ssh/config",
+                    destination, SHORT(name));
+}
+
+static int explain_login(const Login *login, const char *destination, Session *s, int error, char **reterr) {
+        const char *purpose = login->operator.name ? PURPOSE("As %s, try", login->operator.name) : "Try";
+        const char *line = open_line(s);
+
+        if (error == -EADDRNOTAVAIL)
+                return explain_elsewhere(destination, s, reterr);
+        if (error == -EKEYREVOKED)
                 return fail(reterr, error,
-                            "sudo needs a password there; run setup at a terminal, and without --no-ask-password");
+                            "ssh warns that a host key has changed or is revoked, so the host gets no password and no "
+                            "key. Somebody may be intercepting the connection. %s",
+                            advise(purpose, "ssh %s true", destination));
+        if (error == -ENOKEY && !asks_for_password(line))
+                return fail(reterr, error, "sudo asks %s; %s", quote(NULL, "sudo", SHORT(line)),
+                            login->remedy ?: "no answer was given");
+        if (error == -ENOKEY)
+                return fail(reterr, error, "sudo needs a password; %s", login->remedy ?: "none was given");
         if (error == -EKEYREJECTED)
                 return fail(reterr, error, "sudo has not accepted the password");
         if (error == -ETIMEDOUT)
                 return fail(reterr, error, "the login timed out after %u s: %s", LOGIN_SECONDS,
-                            output_quote("ssh", s->output));
+                            s->size > 0 ? output_quote("the login", s->output) : quote_ssh(s));
         if (error != -ECONNRESET)
                 return fail(reterr, error, "the login failed: %s", strerror(-error));
-        if (destination && ssh_has_failed(s))
-                return fail(reterr, error, "the ssh login failed: %s. %s", output_quote("ssh", s->output),
-                            advise(PURPOSE("As %s, try", login->operator.name ?: "root"), "ssh %s true", destination));
+        if (destination && (ssh_has_failed(s) || s->size == 0))
+                return fail(reterr, error, "the ssh login failed: %s. %s%s", quote_ssh(s),
+                            geteuid() != 0 && strstr(s->messages, "Permission denied")
+                                    ? "Under sudo, setup tries root's keys too. "
+                                    : "",
+                            advise(purpose, "ssh %s true", destination));
         return fail(reterr, error, "the login cannot become root, for which it needs sudo: %s",
                     output_quote("sudo", s->output));
 }
 
-int session_open(Login *login, const char *destination, Session **ret, char **reterr) {
+/* Somebody who has become root by sudo may mean root's own keys. They do not overrule his doubt about the host. */
+static bool root_may_try(const Login *login, const Session *s, int error) {
+        return error == -ECONNRESET && login->operator.name && !strstr(s->messages, "connect to host") &&
+               !strstr(s->messages, "Host key verification failed");
+}
+
+int session_open(Login *login, const char *destination, const char *address, Session **ret, char **reterr) {
         _cleanup_(session_freep) Session *s = calloc(1, sizeof(Session));
         _cleanup_free_ char *why = NULL;
         int r;
 
+        assert(!destination || address_check(address) >= 0);
+
         if (!s)
                 return -ENOMEM;
 
-        s->fd = -EBADF;
+        s->fd = s->messages_fd = -EBADF;
         s->output = malloc(OUTPUT_SIZE_MAX + 1);
         if (!s->output)
                 return -ENOMEM;
 
-        r = attempt_login(login, destination, (Attempt){}, s);
+        r = attempt_login(login, (Attempt){ destination, address }, s);
         if (r == -ECONNRESET && strstr(s->output, "must have a tty"))
-                r = attempt_login(login, destination, (Attempt){ .terminal = true }, s);
-        if (r >= 0) {
-                *ret = TAKE_PTR(s);
-                return 0;
+                r = attempt_login(login, (Attempt){ destination, address, .terminal = true }, s);
+        if (r < 0) {
+                r = explain_login(login, destination, s, r, &why);
+                if (!root_may_try(login, s, r) ||
+                    attempt_login(login, (Attempt){ destination, address, .as_root = true }, s) < 0)
+                        return fail(reterr, r, "%s", error_text(why, r));
         }
 
-        /* Somebody who has become root by sudo may mean root's own keys. */
-        r = explain_login(login, destination, s, r, &why);
-        if (r == -ECONNRESET && login->operator.name && !strstr(s->output, "connect to host") &&
-            attempt_login(login, destination, (Attempt){ .as_root = true }, s) >= 0) {
-                *ret = TAKE_PTR(s);
-                return 0;
-        }
-        return fail(reterr, r, "%s", error_text(why, r));
+        s->messages[0] = '\0';
+        *ret = TAKE_PTR(s);
+        return 0;
 }
 
 /* ---- commands ---- */
@@ -396,7 +681,7 @@ int session_run(Session *s, const char *command, const void *data, size_t size, 
         if (r == -ETIMEDOUT)
                 return fail(reterr, r, "timed out after %u s", seconds);
         if (r == -ECONNRESET)
-                return fail(reterr, r, "the login has ended: %s", output_quote("ssh", s->output));
+                return fail(reterr, r, "the login has ended: %s", quote_ssh(s));
         if (r < 0)
                 return fail(reterr, r, "the login failed: %s", strerror(-r));
 

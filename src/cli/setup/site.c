@@ -4,27 +4,27 @@
 
 #include "basic/config-lists.h"
 #include "basic/error.h"
-#include "basic/fs.h"
 #include "basic/node-name.h"
 #include "basic/problem.h"
 #include "cli/cli.h"
-#include "cli/node-names.h"
-#include "disk/login-keys.h"
-#include "disk/outbox.h"
-#include "disk/own-address.h"
-#include "protocol/probe.h"
 
-#define SETTINGS_MAX 1024U
-#define NOTIFY_SIZE_MAX (64U * 1024U)
 #define REQUEST_SECONDS 180U
 #define INSTALL_SECONDS 1800U
+#define CAUSE_LINES 14U
+#define SCRIPT_LINES 3U
 #define USER_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-@"
 
 void site_done(Site *site) {
         FOREACH_SITE_HOST (h, site) {
-                session_free(h->session);
+                if (h->session != site->here)
+                        session_free(h->session);
                 setup_answer_done(&h->identity);
+                strv_free(h->changes);
         }
+        session_free(site->here);
+        setup_answer_done(&site->surveyed);
+        strv_free(site->names);
+        strv_free(site->ports);
         login_done(&site->login);
         package_file_done(&site->package);
         strv_free(site->revoked);
@@ -38,56 +38,78 @@ SiteHost *site_find(Site *site, const char *address) {
         return NULL;
 }
 
-/* ---- the settings ---- */
-
-static int add_setting(void *userdata, const char *section, const char *name, const char *value, const char *source) {
-        Site *site = userdata;
-        SetupSetting *s = (SetupSetting *) site->common.settings + site->common.n_settings;
-
-        /* For this one key an empty value is not the default. */
-        if (!source && !(streq(name, "TextfileDirectory") && *value == '\0'))
-                return 0;
-        if (site->common.n_settings == SETTINGS_MAX)
-                return -E2BIG;
-
-        *s = (SetupSetting){ section, name, pool_strdup(&site->pool, value) };
-        site->common.n_settings++;
-        return s->value ? 0 : -ENOMEM;
-}
-
-static int gather_settings(Site *site, const Config *config, char **reterr) {
-        _cleanup_(config_freep) Config *own = NULL;
-        char *notify;
+static int send_request(Session *session, const SetupRequest *request, SetupAnswer *ret, char **reterr) {
+        _cleanup_json_ json_t *sent = setup_request_write(request), *json = NULL;
+        _cleanup_free_ char *text = sent ? json_to_text(sent, JSON_COMPACT) : NULL, *output = NULL;
+        const char *line;
         int r;
 
-        /* An account in the site's own settings takes precedence over the account of an earlier setup. */
-        r = config_load_with(NULL, SETUP_DROPIN, "\n", &own, reterr);
+        if (!text)
+                return fail(reterr, -EILSEQ, "the settings cannot be sent; check that they are UTF-8");
+
+        r = session_run(session, "request", text, strlen(text), REQUEST_SECONDS, &output, reterr);
         if (r < 0)
                 return r;
 
-        site->login.connect_timeout = config->ssh_connect_timeout_sec;
-        site->common.account = pool_strdup(&site->pool, login_account(streq(own->ssh_user, "root") ? config : own));
-        site->common.settings = pool_calloc(&site->pool, SETTINGS_MAX, sizeof(SetupSetting));
-        if (!site->common.account || !site->common.settings)
-                return -ENOMEM;
+        line = strstr(output, "\n" SETUP_ANSWER_MARK);
+        if (!line)
+                return fail(reterr, -EIO, "dhetcd-setup ended with status %d: %s", r,
+                            output_quote("dhetcd-setup", output));
 
-        r = config_each(config, add_setting, site);
+        setup_answer_done(ret);
+        json = json_loads(line + strlen("\n" SETUP_ANSWER_MARK), JSON_DISABLE_EOF_CHECK, NULL);
+        if (!json || setup_answer_read(json, ret, NULL) < 0)
+                return fail(reterr, -EBADMSG, "the answer of dhetcd-setup is invalid");
+        if (ret->error)
+                return fail(reterr, -EREMOTEIO, "%s", ret->error);
+        return 0;
+}
+
+/* ---- the settings ---- */
+
+static int survey_this_host(Site *site, char *const *names, char **reterr) {
+        const SetupRequest request = { .action = SETUP_SURVEY, .address = "", .account = "", .names = names };
+        const SetupSurvey *survey;
+        int r;
+
+        r = session_open(&site->login, NULL, NULL, &site->here, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "On this host");
+
+        r = send_request(site->here, &request, &site->surveyed, reterr);
         if (r < 0)
                 return r;
 
-        r = read_file(NOTIFY_CONF, NOTIFY_SIZE_MAX, /* follow= */ true, &notify, NULL);
-        if (r == -ENOENT)
-                return 0;
-        if (r < 0)
-                return fail_to_read(reterr, r, NOTIFY_CONF, NOTIFY_SIZE_MAX);
+        survey = site->surveyed.survey;
+        if (!survey || strv_length(survey->resolved) != strv_length(names))
+                return fail(reterr, -EBADMSG, "the answer of dhetcd-setup is invalid");
 
-        site->common.notify = pool_take(&site->pool, notify);
-        if (!site->common.notify)
+        site->common.account = survey->account;
+        site->common.notify = survey->notify;
+        site->login.connect_timeout = survey->connect_timeout;
+        STRV_FOREACH (line, survey->host_names)
+                RET_GATHER(r, strv_append(&site->names, *line));
+        STRV_FOREACH (line, survey->host_ports)
+                RET_GATHER(r, strv_append(&site->ports, *line));
+        return r;
+}
+
+int site_share_settings(Site *site) {
+        const SetupSurvey *survey = site->surveyed.survey;
+        size_t n = strv_length(site->names) + strv_length(site->ports) + survey->n_settings;
+        SetupSetting *next = pool_calloc(&site->pool, n, sizeof(SetupSetting));
+
+        if (!next)
                 return -ENOMEM;
 
-        _cleanup_json_ json_t *as_text = json_string(notify);
-        if (!as_text)
-                return fail(reterr, -EILSEQ, NOTIFY_CONF " is not UTF-8; save it as UTF-8");
+        site->common.settings = next;
+        site->common.n_settings = n;
+        STRV_FOREACH (line, site->names)
+                *next++ = (SetupSetting){ "ssh", "HostName", *line };
+        STRV_FOREACH (line, site->ports)
+                *next++ = (SetupSetting){ "ssh", "HostPort", *line };
+        FOREACH_ITEM (setting, survey, settings)
+                *next++ = *setting;
         return 0;
 }
 
@@ -117,30 +139,16 @@ static SiteHost *add_host(Site *site, const char *address, int64_t new_after) {
 }
 
 static int add_members(Site *site) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
-        int k;
+        STRV_FOREACH (note, site->surveyed.notes)
+                fprintf(stderr, "%s\n", SHORT(*note));
 
-        k = client_open(&bus);
-        if (k != EXIT_DONE)
-                return k;
+        FOREACH_ITEM (member, site->surveyed.survey, members) {
+                SiteHost *h = add_host(site, member->address, -1);
 
-        k = client_ask_record(bus, "Probe", NULL, cluster_answer_type(), &answer, NULL);
-        if (k != EXIT_DONE)
-                return k;
-
-        FOREACH_ITEM (member, answer.cluster, members) {
-                SiteHost *h;
-
-                if (!member->address || address_check(member->address) < 0) {
-                        fprintf(stderr, "The member %s has no address, and is left out.\n", SHORT(member->name ?: "?"));
-                        continue;
-                }
-
-                h = add_host(site, member->address, -1);
                 if (!h)
                         return EXIT_FAILED;
                 h->member = true;
+                h->answers = !member->dead;
         }
         return EXIT_DONE;
 }
@@ -152,74 +160,82 @@ static SiteHost *find_this_host(Site *site) {
         return NULL;
 }
 
-static int add_this_host(Site *site, const History *history) {
-        char address[256];
+static int add_this_host(Site *site) {
+        const SetupSurvey *survey = site->surveyed.survey;
 
         if (find_this_host(site))
                 return EXIT_DONE;
 
-        if (address_is_local(host_own_address(address)) <= 0) {
+        if (address_is_local(survey->address) <= 0) {
                 fprintf(stderr, "dhetcd: This host does not have the address %s, which its config.yaml names\n",
-                        address);
+                        SHORT(survey->address));
                 return EXIT_FAILED;
         }
-        return add_host(site, address, history->n) ? EXIT_DONE : EXIT_FAILED;
+        return add_host(site, survey->address, survey->entries) ? EXIT_DONE : EXIT_FAILED;
 }
 
-/* Adds the nodes that an earlier setup has prepared and that are not members yet. They need the keys of this setup's
- * nodes, since all of them will be members. */
-static int add_waiting_nodes(Site *site, const History *history) {
-        _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
-        _cleanup_(login_keys_done) LoginKeys keys = {};
-
-        /* A file that cannot be read is reported when this host is asked for its changes. */
-        if (login_file_open(site->common.account, /* create= */ false, &file, NULL) < 0 ||
-            login_keys_parse(file.text, &keys) < 0)
-                return EXIT_DONE;
-
-        FOREACH_ITEM (key, &keys, items)
-                if (login_key_waits(key, history) && !strv_contains(site->revoked, key->address) &&
-                    !add_host(site, key->address, key->new_after))
+/* The nodes that wait need the keys of this setup's nodes, since all of them will be members. */
+static int add_waiting_nodes(Site *site) {
+        FOREACH_ITEM (node, site->surveyed.survey, waiting)
+                if (!strv_contains(site->revoked, node->address) && !add_host(site, node->address, node->new_after))
                         return EXIT_FAILED;
         return EXIT_DONE;
 }
 
-/* A node is typed as [USER@]NAME. Sets *ret to its address. */
-static int resolve_typed(const char *word, char **ret) {
+/* A node is typed as [USER@]NAME. */
+static const char *without_user(const char *word) {
         const char *at = strrchr(word, '@');
-        int k;
 
-        *ret = (char *) (at ? at + 1 : word);
-        if (at && (at == word || *word == '-' || word + strspn(word, USER_CHARACTERS) < at)) {
-                fprintf(stderr, "dhetcd: '%s' does not begin with a valid user name\n", SHORT(word));
-                return EXIT_USAGE;
-        }
+        return at ? at + 1 : word;
+}
 
-        k = resolve_node_name(ret);
-        if (k != EXIT_DONE)
-                return k;
+/* Lists the names that are no addresses. */
+static int check_typed(char *const *typed, char ***ret_names) {
+        STRV_FOREACH (word, typed) {
+                const char *name = without_user(*word);
+                char address[ADDRESS_MAX];
+                bool is_address = address_canonical(name, address);
 
-        k = client_check_names();
-        if (k != EXIT_DONE)
-                return k;
-
-        if (address_check(*ret) < 0) {
-                fprintf(stderr, "dhetcd: '%s' is not a valid host name or address\n", SHORT(word));
-                return EXIT_USAGE;
+                if (name > *word && (strchr("-@", **word) || *word + strspn(*word, USER_CHARACTERS) < name)) {
+                        fprintf(stderr, "dhetcd: '%s' does not begin with a valid user name\n", SHORT(*word));
+                        return EXIT_USAGE;
+                }
+                if (is_address ? address_check(address) < 0 : !node_name_is_valid(name)) {
+                        fprintf(stderr, "dhetcd: '%s' is not a valid host name or address\n", SHORT(*word));
+                        return EXIT_USAGE;
+                }
+                if (!is_address && strv_append(ret_names, name) < 0)
+                        return client_fail(-ENOMEM);
         }
         return EXIT_DONE;
 }
 
-static int add_named(Site *site, const char *word, const History *history) {
-        char *address, canonical[ADDRESS_MAX];
+/* Lists the address of each typed node. */
+static int resolve_typed(const Site *site, char *const *typed, char ***ret) {
+        char *const *resolved = site->surveyed.survey->resolved;
+
+        STRV_FOREACH (word, typed) {
+                const char *name = without_user(*word);
+                char address[ADDRESS_MAX];
+
+                if (!address_canonical(name, address)) {
+                        if (!address_canonical(*resolved++, address) || address_check(address) < 0)
+                                return site_report(NULL, PURPOSE("%s has no address that a node can have", name), 0);
+                        if (!args.quiet)
+                                fprintf(stderr, "%s is %s.\n", name, address);
+                }
+                if (strv_append(ret, address) < 0)
+                        return client_fail(-ENOMEM);
+        }
+        return EXIT_DONE;
+}
+
+static int add_named(Site *site, const char *word, const char *address) {
+        char canonical[ADDRESS_MAX];
         SiteHost *h;
-        int k;
 
-        k = resolve_typed(word, &address);
-        if (k != EXIT_DONE)
-                return k;
-
-        h = address_is_local(address) > 0 ? find_this_host(site) : add_host(site, address, history->n);
+        h = address_is_local(address) > 0 ? find_this_host(site)
+                                          : add_host(site, address, site->surveyed.survey->entries);
         if (!h)
                 return EXIT_FAILED;
 
@@ -229,14 +245,7 @@ static int add_named(Site *site, const char *word, const History *history) {
         return EXIT_DONE;
 }
 
-static int add_revoked(Site *site, const char *word) {
-        char *address;
-        int k;
-
-        k = resolve_typed(word, &address);
-        if (k != EXIT_DONE)
-                return k;
-
+static int add_revoked(Site *site, const char *address) {
         if (site_find(site, address) && site_find(site, address)->member) {
                 fprintf(stderr, "dhetcd: %s is a member, and needs its key; %s\n", address,
                         advise("to take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
@@ -248,31 +257,34 @@ static int add_revoked(Site *site, const char *word) {
 }
 
 static int gather_hosts(Site *site, char **typed) {
-        _cleanup_(history_done) History history = {};
+        _cleanup_strv_ char **addresses = NULL;
+        bool are_revoked = args.remove && !args.all;
         int k;
 
-        (void) (history_load(HISTORY_PATH, &history, NULL) < 0); /* the doctor reports a damaged history */
+        k = resolve_typed(site, typed, &addresses);
+        if (k != EXIT_DONE)
+                return k;
 
         k = add_members(site);
         if (k != EXIT_DONE)
                 return k;
 
-        k = add_this_host(site, &history);
+        k = add_this_host(site);
         if (k != EXIT_DONE)
                 return k;
 
-        STRV_FOREACH (word, args.remove ? typed : NULL) {
-                k = add_revoked(site, *word);
+        STRV_FOREACH (address, are_revoked ? addresses : NULL) {
+                k = add_revoked(site, *address);
                 if (k != EXIT_DONE)
                         return k;
         }
 
-        k = add_waiting_nodes(site, &history);
+        k = add_waiting_nodes(site);
         if (k != EXIT_DONE)
                 return k;
 
-        STRV_FOREACH (word, args.remove ? NULL : typed) {
-                k = add_named(site, *word, &history);
+        STRV_FOREACH (address, are_revoked ? NULL : addresses) {
+                k = add_named(site, typed[address - addresses], *address);
                 if (k != EXIT_DONE)
                         return k;
         }
@@ -280,15 +292,15 @@ static int gather_hosts(Site *site, char **typed) {
 }
 
 int site_gather(Site *site, char **typed) {
-        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_strv_ char **names = NULL;
         _cleanup_free_ char *why = NULL;
         int k, r;
 
-        r = config_load(NULL, &config, NULL, &why);
-        if (r < 0)
-                return site_report(NULL, why, r);
+        k = check_typed(typed, &names);
+        if (k != EXIT_DONE)
+                return k;
 
-        r = gather_settings(site, config, &why);
+        r = survey_this_host(site, names, &why);
         if (r < 0)
                 return site_report(NULL, why, r);
 
@@ -300,9 +312,8 @@ int site_gather(Site *site, char **typed) {
                 if (h->this_host || h->destination)
                         continue;
 
-                h->destination = pool_take(&site->pool,
-                                           operator_destination(&site->login.operator,
-                                                                host_names_find(config->ssh_host_names, h->address)));
+                h->destination = pool_take(&site->pool, operator_destination(&site->login.operator,
+                                                                             host_names_find(site->names, h->address)));
                 if (!h->destination)
                         return client_fail(-ENOMEM);
         }
@@ -346,7 +357,12 @@ static int read_version(Site *site, SiteHost *h, char **reterr) {
 int site_open_host(Site *site, SiteHost *h, char **reterr) {
         int r;
 
-        r = session_open(&site->login, h->this_host ? NULL : h->destination, &h->session, reterr);
+        if (h->this_host) {
+                h->session = site->here;
+                return read_version(site, h, reterr);
+        }
+
+        r = session_open(&site->login, h->destination, h->address, &h->session, reterr);
         if (r < 0)
                 return r;
 
@@ -356,7 +372,37 @@ int site_open_host(Site *site, SiteHost *h, char **reterr) {
         return r;
 }
 
-int site_install(Site *site, SiteHost *h, char **reterr) {
+static bool is_complaint(const char *line) {
+        return strncmp(line, "E: ", 3) == 0 || strncmp(line, "Err:", 4) == 0 || strcasestr(line, "error:") ||
+               strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Problem");
+}
+
+/* The last lines of a package manager only sum up. The cause is at its first complaint, or in the output of a package's
+ * script just before that. */
+static int find_cause(char *output, char ***ret) {
+        _cleanup_strv_ char **lines = NULL;
+        size_t n, first = 0;
+        char *rest = NULL;
+
+        for (char *line = strtok_r(output, "\r\n", &rest); line; line = strtok_r(NULL, "\r\n", &rest))
+                if (strv_append(&lines, line) < 0)
+                        return -ENOMEM;
+
+        n = strv_length(lines);
+        while (first < n && !is_complaint(lines[first]))
+                first++;
+        if (first == n)
+                first -= n < CAUSE_LINES ? n : CAUSE_LINES;
+        else if (strstr(lines[first], "dpkg: ") || strcasestr(lines[first], "scriptlet"))
+                first -= first < SCRIPT_LINES ? first : SCRIPT_LINES;
+
+        for (size_t i = first; i < n && i < first + CAUSE_LINES; i++)
+                if (strv_append(ret, lines[i]) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+int site_install(Site *site, SiteHost *h, char ***ret_cause, char **reterr) {
         const PackageFile *p = &site->package;
         _cleanup_free_ char *output = NULL;
         int r;
@@ -364,9 +410,11 @@ int site_install(Site *site, SiteHost *h, char **reterr) {
         r = session_run(h->session, p->type, p->data, p->size, INSTALL_SECONDS, &output, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "the installation of the package failed");
+        if (r > 0 && find_cause(output, ret_cause) < 0)
+                return -ENOMEM;
         if (r > 0)
-                return fail(reterr, -EIO, "the installation of the package failed with status %d: %s", r,
-                            output_quote("the package manager", output));
+                return fail(reterr, -EIO, "the installation of the package failed with status %d%s", r,
+                            *ret_cause ? ":" : "");
 
         r = read_version(site, h, reterr);
         if (r < 0)
@@ -397,6 +445,7 @@ static int list_peers(Site *site, const SiteHost *h, SetupRequest *request) {
                         peers[request->n_peers++] = (SetupPeer){
                                 .address = other->address,
                                 .absent = !other->session,
+                                .dead = other->dead,
                                 .key = other->identity.key,
                                 .from = other->identity.from,
                                 .new_after = other->new_after,
@@ -405,44 +454,17 @@ static int list_peers(Site *site, const SiteHost *h, SetupRequest *request) {
         return 0;
 }
 
-static char *write_request(Site *site, const SiteHost *h, const char *action, bool dry_run) {
+int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, char **reterr) {
         _cleanup_(setup_request_done) SetupRequest request = site->common;
-        _cleanup_json_ json_t *json = NULL;
+        int r;
 
         request.action = action;
         request.dry_run = dry_run;
         request.address = h->address;
         request.keep_login = h->keep_login;
-        if (list_peers(site, h, &request) < 0)
-                return NULL;
-
-        json = setup_request_write(&request);
-        return json ? json_to_text(json, JSON_COMPACT) : NULL;
-}
-
-int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, char **reterr) {
-        _cleanup_free_ char *request = write_request(site, h, action, dry_run), *output = NULL;
-        _cleanup_json_ json_t *json = NULL;
-        const char *line;
-        int r;
-
-        if (!request)
-                return fail(reterr, -EILSEQ, "the settings cannot be sent; check that they are UTF-8");
-
-        r = session_run(h->session, "request", request, strlen(request), REQUEST_SECONDS, &output, reterr);
+        r = list_peers(site, h, &request);
         if (r < 0)
                 return r;
 
-        line = strstr(output, "\n" SETUP_ANSWER_MARK);
-        if (!line)
-                return fail(reterr, -EIO, "dhetcd-setup ended with status %d: %s", r,
-                            output_quote("dhetcd-setup", output));
-
-        setup_answer_done(ret);
-        json = json_loads(line + strlen("\n" SETUP_ANSWER_MARK), JSON_DISABLE_EOF_CHECK, NULL);
-        if (!json || setup_answer_read(json, ret, NULL) < 0)
-                return fail(reterr, -EBADMSG, "the answer of dhetcd-setup is invalid");
-        if (ret->error)
-                return fail(reterr, -EREMOTEIO, "%s", ret->error);
-        return 0;
+        return send_request(h->session, &request, ret, reterr);
 }

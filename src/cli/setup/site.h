@@ -3,7 +3,6 @@
 
 /* The hosts of a setup, and what they are to have in common. */
 
-#include "basic/config.h"
 #include "package.h"
 #include "protocol/setup.h"
 #include "session.h"
@@ -14,18 +13,25 @@ typedef struct SiteHost {
         const char *address;
         const char *destination; /* for ssh, if it was typed; else NULL */
         bool this_host, member, named;
+        bool answers;      /* its etcd does */
+        bool dead;         /* as in a SetupPeer */
         int64_t new_after; /* as in a LoginKey */
 
         Session *session;    /* NULL: the setup goes on without the host */
         const char *version; /* of its dhetcd; NULL: it has none */
         bool has_helper, is_debian, needs_package, keep_login;
+        const char *new_way; /* the change, if its sshd is not where the settings had it */
         SetupAnswer identity;
+        char **changes; /* that the setup will make */
 } SiteHost;
 
 typedef struct Site {
         Pool *pool;
         Login login;
         PackageFile package;
+        Session *here;         /* root's on this host; the SiteHost of this host borrows it */
+        SetupAnswer surveyed;  /* has the survey */
+        char **names, **ports; /* HostName= and HostPort=, with what the hosts' sshd have said */
         SetupRequest common;
         SiteHost hosts[SITE_HOSTS_MAX];
         size_t n_hosts;
@@ -37,16 +43,21 @@ typedef struct Site {
 void site_done(Site *site);
 SiteHost *site_find(Site *site, const char *address);
 
-/* Finds the settings, the members, the nodes that an earlier setup has prepared, and those that were typed. Prints a
+/* Becomes root on this host. Finds the settings, the members, the nodes that an earlier setup has prepared, and those that were typed. Prints a
  * failure, and returns an exit code. */
 int site_gather(Site *site, char **typed);
+
+/* Puts the settings into the requests, once they have the hosts' addresses and ports. */
+int site_share_settings(Site *site) _must_check_;
 
 /* Prints a failure, of a host unless that is NULL, and returns the exit code for it. */
 int site_report(const SiteHost *h, const char *why, int error);
 
 /* Logs in, and finds out which dhetcd the host has. */
 int site_open_host(Site *site, SiteHost *h, char **reterr) _must_check_;
-int site_install(Site *site, SiteHost *h, char **reterr) _must_check_;
+
+/* After a failure of the package manager, *ret_cause has the lines with its cause. */
+int site_install(Site *site, SiteHost *h, char ***ret_cause, char **reterr) _must_check_;
 
 /* Has dhetcd-setup carry out an action there. An error in the answer is a failure. */
 int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, char **reterr) _must_check_;

@@ -4,17 +4,18 @@
  * new keys, and every login is tried, before any host is told to use its key. So wherever it is interrupted, the logins
  * that worked before still work. */
 
-#include <fcntl.h>
-
 #include "basic/error.h"
 #include "basic/problem.h"
 #include "cli/cli.h"
-#include "cli/command-line.h"
 #include "cli/setup/site.h"
-#include "verb-plan.h"
+#include "cli/setup/terminal.h"
+#include "cli/setup/verdict.h"
+#include "cli/setup/ways.h"
 
 #define MAIL_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@._+-=%"
 #define MAIL_SIZE_MAX 900U
+#define UNCHANGED "Nothing was changed.\n"
+#define INTERRUPTED "\ndhetcd: Interrupted. "
 
 typedef enum Pass { PASS_PLAN, PASS_APPLY } Pass;
 
@@ -24,19 +25,31 @@ static void print_line(const SiteHost *h, const char *text) {
         fputc('\n', stderr);
 }
 
-static int report_stop(const SiteHost *h, const char *why, int error, Pass pass) {
-        (void) site_report(h, why, error);
+static int stop(Pass pass) {
         if (pass == PASS_PLAN)
-                fputs("Nothing was changed.\n", stderr);
+                fputs(UNCHANGED, stderr);
         else
                 fputs("The setup is incomplete. Once the cause is fixed, the same command goes on from here.\n",
                       stderr);
         return EXIT_FAILED;
 }
 
+static int report_stop(const SiteHost *h, const char *why, int error, Pass pass) {
+        (void) site_report(h, why, error);
+        return stop(pass);
+}
+
 /* ---- the logins ---- */
 
-/* A dead member must not hold up the setup of the node that replaces it. */
+static bool has_new_node(Site *site) {
+        FOREACH_SITE_HOST (h, site)
+                if (h->named && !h->member)
+                        return true;
+        return false;
+}
+
+/* A dead member must not hold up the setup of the node that replaces it. But before all keys go, each member has to
+ * say that it has no job or order. */
 static int open_hosts(Site *site) {
         bool failed = false;
 
@@ -48,14 +61,14 @@ static int open_hosts(Site *site) {
                 if (r >= 0)
                         continue;
 
-                (void) site_report(h, why, r);
-                failed |= h->named || h->this_host;
+                h->dead = h->member && !h->answers && !h->named && !args.remove && has_new_node(site);
+                if (h->dead)
+                        print_line(h, "This member answers neither by etcd nor to your login, and is left out.");
+                else
+                        (void) site_report(h, why, r);
+                failed |= h->named || h->this_host || (args.all && h->member);
         }
-        if (!failed)
-                return EXIT_DONE;
-
-        fputs("Nothing was changed.\n", stderr);
-        return EXIT_FAILED;
+        return failed ? stop(PASS_PLAN) : EXIT_DONE;
 }
 
 static int check_package_for(const Site *site, const SiteHost *h, char **reterr) {
@@ -87,101 +100,163 @@ static int check_packages(Site *site) {
                 if (r < 0)
                         k = site_report(h, why, r);
         }
-        if (k != EXIT_DONE)
-                fputs("Nothing was changed.\n", stderr);
         return k;
 }
 
 /* ---- the plan ---- */
 
-/* Under --quiet the plan is shown only if a question follows it. */
-static void plan_line(const SiteHost *h, size_t *count, const char *text) {
-        bool first = (*count)++ == 0;
-
-        if (args.quiet && args.yes)
-                return;
-        if (first)
-                fprintf(stderr, "%s%s%s (%s%s)\n", colour_on(2, COLOUR_BOLD), h->address, colour_off(2),
-                        h->member ? "member" : "not a member", h->this_host ? ", this host" : "");
-        fputs("  ", stderr);
-        print_clean(stderr, text);
-        fputc('\n', stderr);
+static int plan_change(SiteHost *h, const char *text) {
+        return strv_contains(h->changes, text) ? 0 : strv_append(&h->changes, text);
 }
 
-static void plan_installation(const Site *site, const SiteHost *h, size_t *count) {
-        plan_line(h, count,
-                  PURPOSE("install dhetcd %s%s%s", site->package.version, h->version ? " in place of " : "",
-                          h->version ?: ""));
-        plan_line(h, count, "give it an ssh key, accept those of the other hosts, and pin their host keys");
-        plan_line(h, count, "store its login and the site's settings");
+static int plan_changes(SiteHost *h, char *const *texts) {
+        STRV_FOREACH (text, texts)
+                if (plan_change(h, *text) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+/* A host without this version cannot be asked. */
+static int plan_installation(const Site *site, SiteHost *h) {
+        int r = 0;
+
+        RET_GATHER(r, plan_change(h, PURPOSE("install dhetcd %s%s%s", site->package.version,
+                                             h->version ? " in place of " : "", h->version ?: "")));
+        if (!h->has_helper)
+                RET_GATHER(r, plan_change(h, SETUP_CHANGE_KEY));
+        RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_ACCEPT, site->common.account)));
+        RET_GATHER(r, plan_change(h, SETUP_CHANGE_PIN));
+        RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_STORE, "the login and ")));
         if (args.mail)
-                plan_line(h, count, PURPOSE("send notifications to %s", args.mail));
+                RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_MAIL, args.mail)));
         else if (site->common.notify)
-                plan_line(h, count, "copy the recipients of notifications, unless it has its own");
-        if (args.nights)
-                plan_line(h, count, "enable dhetcd-backup.timer and dhetcd-doctor.timer");
+                RET_GATHER(r, plan_change(h, "copy the recipients of notifications, unless it has its own"));
+        if (args.nights) {
+                RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_ENABLE, "dhetcd-backup.timer")));
+                RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_ENABLE, "dhetcd-doctor.timer")));
+        }
+        return r;
 }
 
-static int plan_action(Site *site, SiteHost *h, const char *action, size_t *count) {
+static int plan_action(Site *site, SiteHost *h, const char *action, char **reterr) {
         _cleanup_(setup_answer_done) SetupAnswer answer = {};
-        _cleanup_free_ char *why = NULL;
         int r;
 
-        r = site_ask(site, h, action, /* dry_run= */ true, &answer, &why);
+        r = site_ask(site, h, action, /* dry_run= */ true, &answer, reterr);
         if (r < 0)
-                return report_stop(h, why, r, PASS_PLAN);
+                return r;
 
-        STRV_FOREACH (change, answer.changes)
-                plan_line(h, count, *change);
-        return EXIT_DONE;
+        return plan_changes(h, answer.changes);
 }
 
-static int plan_host(Site *site, SiteHost *h, size_t *count) {
-        int k;
+static const char *revoking_action(void) {
+        return args.all ? SETUP_REVOKE_ALL : SETUP_REVOKE;
+}
 
-        if (site->revoked)
-                return h->has_helper ? plan_action(site, h, SETUP_REVOKE, count) : EXIT_DONE;
-        if (h->needs_package) {
-                plan_installation(site, h, count);
-                return EXIT_DONE;
+static int plan_host(Site *site, SiteHost *h, char **reterr) {
+        int r;
+
+        if (args.remove)
+                return h->has_helper ? plan_action(site, h, revoking_action(), reterr) : 0;
+
+        FOREACH_SITE_HOST (other, site)
+                if (other->new_way && plan_change(h, other->new_way) < 0)
+                        return -ENOMEM;
+        if (h->needs_package)
+                return plan_installation(site, h);
+
+        r = plan_changes(h, h->identity.changes);
+        if (r < 0)
+                return r;
+
+        r = plan_action(site, h, SETUP_AUTHORIZE, reterr);
+        if (r < 0)
+                return r;
+
+        return plan_action(site, h, SETUP_CONFIGURE, reterr);
+}
+
+/* Returns the hosts with this change, one bit for each. */
+static uint64_t hosts_with(Site *site, const char *change) {
+        uint64_t hosts = 0;
+
+        FOREACH_SITE_HOST (h, site)
+                if (strv_contains(h->changes, change))
+                        hosts |= UINT64_C(1) << (h - site->hosts);
+        return hosts;
+}
+
+static void print_group(Site *site, const SiteHost *first, uint64_t hosts) {
+        fprintf(stderr, "%sOn", colour_on(2, COLOUR_BOLD));
+        FOREACH_SITE_HOST (h, site)
+                if (hosts >> (h - site->hosts) & 1)
+                        fprintf(stderr, "%s %s%s", h == first ? "" : ",", h->address,
+                                h->this_host ? " (this host)" : "");
+        fprintf(stderr, ":%s\n", colour_off(2));
+
+        STRV_FOREACH (change, first->changes) {
+                if (hosts_with(site, *change) != hosts)
+                        continue;
+
+                fputs("  ", stderr);
+                print_clean(stderr, *change);
+                fputc('\n', stderr);
         }
+}
 
-        STRV_FOREACH (change, h->identity.changes)
-                plan_line(h, count, *change);
+/* Each change is printed once, under the hosts that have it. The first of those hosts prints it. */
+static void print_changes(Site *site) {
+        FOREACH_SITE_HOST (h, site)
+                STRV_FOREACH (change, h->changes) {
+                        uint64_t hosts = hosts_with(site, *change);
+                        char *const *earlier = h->changes;
 
-        k = plan_action(site, h, SETUP_AUTHORIZE, count);
-        if (k != EXIT_DONE)
-                return k;
-
-        return plan_action(site, h, SETUP_CONFIGURE, count);
+                        while (hosts_with(site, *earlier) != hosts)
+                                earlier++;
+                        if (earlier == change && site->hosts + __builtin_ctzll(hosts) == h)
+                                print_group(site, h, hosts);
+                }
 }
 
 /* Shows what would change, and asks. */
 static int confirm_plan(Site *site, const char *question, bool *ret_changes) {
+        int k;
+
         *ret_changes = false;
 
         FOREACH_SITE_HOST (h, site) {
-                size_t count = 0;
-                int k;
+                _cleanup_free_ char *why = NULL;
+                int r;
 
-                if (!h->session) {
+                if (!h->session && !h->dead)
                         print_line(h, "It is left out, and keeps its present keys and settings.");
-                        continue;
-                }
 
-                k = plan_host(site, h, &count);
-                if (k != EXIT_DONE)
-                        return k;
+                r = h->session ? plan_host(site, h, &why) : 0;
+                if (r < 0)
+                        return report_stop(h, why, r, PASS_PLAN);
 
-                *ret_changes |= count > 0;
+                *ret_changes |= h->changes != NULL;
         }
-        return *ret_changes ? confirm(question) : EXIT_DONE;
+        if (!*ret_changes)
+                return EXIT_DONE;
+
+        /* Under --quiet the plan is shown only if a question follows it. */
+        if (!args.quiet || !args.yes)
+                print_changes(site);
+
+        k = confirm(question);
+        if (k != EXIT_DONE)
+                return k;
+
+        terminal_on_interrupt(INTERRUPTED "The setup is incomplete; the same command goes on from here.\n");
+        return EXIT_DONE;
 }
 
 /* ---- doing it ---- */
 
 static int install_packages(Site *site) {
         FOREACH_SITE_HOST (h, site) {
+                _cleanup_strv_ char **cause = NULL;
                 _cleanup_free_ char *why = NULL;
                 int r;
 
@@ -190,9 +265,17 @@ static int install_packages(Site *site) {
                 if (!args.quiet)
                         print_line(h, "Installing the package");
 
-                r = site_install(site, h, &why);
-                if (r < 0)
-                        return report_stop(h, why, r, PASS_APPLY);
+                r = site_install(site, h, &cause, &why);
+                if (r >= 0)
+                        continue;
+
+                (void) site_report(h, why, r);
+                STRV_FOREACH (line, cause) {
+                        fputs("  ", stderr);
+                        print_clean(stderr, *line);
+                        fputc('\n', stderr);
+                }
+                return stop(PASS_APPLY);
         }
         return EXIT_DONE;
 }
@@ -239,7 +322,14 @@ static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal 
         print_clean(stderr, refusal->error);
         fputc('\n', stderr);
 
-        if (to && to->session && site_ask(site, to, SETUP_EXPLAIN, /* dry_run= */ true, &log, NULL) >= 0)
+        if (!to || !to->session)
+                return;
+
+        if (refusal->unreachable)
+                print_line(to,
+                           PURPOSE("Its port %u has to be open to every other node, without a bastion between them.",
+                                   way_port(site, to)));
+        else if (site_ask(site, to, SETUP_EXPLAIN, /* dry_run= */ true, &log, NULL) >= 0)
                 STRV_FOREACH (line, log.notes)
                         print_line(to, PURPOSE("sshd's log says: %s", quote(to->address, "sshd", *line)));
 }
@@ -295,7 +385,9 @@ static int check_complete(Site *site) {
         FOREACH_SITE_HOST (h, site) {
                 if (h->keep_login)
                         k = site_report(h, "it cannot log in to every other host with its new key", 0);
-                else if (!h->session && (h->member || site->revoked))
+                else if (h->dead)
+                        continue;
+                else if (!h->session && (h->member || args.remove))
                         k = site_report(h, "it was left out, because the login failed", 0);
                 else if (!h->session)
                         print_line(h, PURPOSE("An earlier setup has prepared this node. %s",
@@ -307,50 +399,24 @@ static int check_complete(Site *site) {
         return k;
 }
 
-static int plan_addition(Site *site) {
-        _cleanup_strv_ char **nodes = NULL;
-        _cleanup_free_ char *words = NULL;
-        bool installed = true;
-        int k;
+static int examine_hosts(Site *site) {
+        int packages = check_packages(site), ways = ways_find(site), r;
 
-        FOREACH_SITE_HOST (h, site) {
-                h->session = session_free(h->session);
-                if (!h->named || h->member)
-                        continue;
-                if (strv_append(&nodes, h->address) < 0)
-                        return client_fail(-ENOMEM);
-                installed = installed && h->identity.has_deephaven;
-        }
-        if (!nodes)
-                return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
+        if (packages != EXIT_DONE || ways != EXIT_DONE)
+                return stop(PASS_PLAN);
 
-        words = strv_join(nodes, " ");
-        if (!words)
-                return client_fail(-ENOMEM);
-        if (!args.quiet)
-                fprintf(stderr, "\nThe answer of \"dhetcd plan %s\" follows.\n\n", words);
+        r = site_share_settings(site);
+        if (r < 0)
+                return client_fail(r);
 
-        args.no_pager = true; /* a pager would hide what was said before */
-        k = plan_job(DEFAULT_KIND, nodes, 0, PLAN_SHOW);
-        if (k != EXIT_FAILED || installed)
-                return k;
-
-        /* The plan cannot succeed before the vendor's installer has run, and that is the next step. */
-        fprintf(stderr, "The setup is complete, but Deephaven is not on every new node yet. %s\n",
-                advise("To run its installer and add the nodes", "dhetcd grow --installer-dir=INSTALLER-FOLDER %s",
-                       words));
-        return EXIT_DONE;
+        return identify_hosts(site, PASS_PLAN);
 }
 
 static int set_up(Site *site) {
         bool changes;
         int k;
 
-        k = check_packages(site);
-        if (k != EXIT_DONE)
-                return k;
-
-        k = identify_hosts(site, PASS_PLAN);
+        k = examine_hosts(site);
         if (k != EXIT_DONE)
                 return k;
 
@@ -370,7 +436,49 @@ static int set_up(Site *site) {
                 fputs(changes ? "The hosts are set up, and log in to each other.\n"
                               : "The hosts are already set up, and log in to each other.\n",
                       stderr);
-        return plan_addition(site);
+
+        terminal_on_interrupt(INTERRUPTED "The setup is complete.\n");
+        return verdict_print(site);
+}
+
+/* ---- revoking ---- */
+
+static int revoke_on_host(Site *site, SiteHost *h) {
+        _cleanup_(setup_answer_done) SetupAnswer answer = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        if (!h->session || !h->has_helper)
+                return EXIT_DONE;
+
+        r = site_ask(site, h, revoking_action(), /* dry_run= */ false, &answer, &why);
+        if (r < 0)
+                return site_report(h, why, r);
+        if (!answer.checked)
+                return site_report(h, "its dhetcd is too old to check that the access is gone; upgrade it", 0);
+
+        if (answer.has_timers)
+                print_line(h, advise("Its timers are still enabled, and need a key. To end them, run there",
+                                     "systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
+        return EXIT_DONE;
+}
+
+/* A failure on one host does not keep the key on the others. This host is last, because its keys tell a repeated run
+ * which nodes are set up. */
+static int revoke_on_hosts(Site *site) {
+        bool failed = false;
+
+        FOREACH_SITE_HOST (h, site)
+                if (!h->this_host)
+                        failed |= revoke_on_host(site, h) != EXIT_DONE;
+        FOREACH_SITE_HOST (h, site)
+                if (h->this_host)
+                        failed |= revoke_on_host(site, h) != EXIT_DONE;
+        if (!failed)
+                return check_complete(site);
+
+        fputs("The access is not revoked everywhere. Once the cause is fixed, run the same command again.\n", stderr);
+        return EXIT_FAILED;
 }
 
 static int revoke_keys(Site *site) {
@@ -381,11 +489,7 @@ static int revoke_keys(Site *site) {
         if (k != EXIT_DONE)
                 return k;
 
-        k = apply_to_hosts(site, SETUP_REVOKE);
-        if (k != EXIT_DONE)
-                return k;
-
-        k = check_complete(site);
+        k = revoke_on_hosts(site);
         if (k != EXIT_DONE)
                 return k;
 
@@ -415,8 +519,10 @@ static bool mail_is_valid(const char *mail) {
 }
 
 static int check_usage(char **nodes) {
-        if (args.remove && (!*nodes || args.package || args.mail || args.nights)) {
-                fputs("dhetcd: Usage: dhetcd setup --remove [--yes] NODE...\n", stderr);
+        bool installs = args.package || args.mail || args.nights;
+
+        if ((args.remove && (installs || (!*nodes && !args.all))) || (args.all && !args.remove)) {
+                fputs("dhetcd: Usage: dhetcd setup --remove [--yes] NODE..., or dhetcd setup --remove --all\n", stderr);
                 return EXIT_USAGE;
         }
         if (args.mail && !mail_is_valid(args.mail)) {
@@ -426,17 +532,19 @@ static int check_usage(char **nodes) {
         return EXIT_DONE;
 }
 
-static bool has_terminal(void) {
-        _cleanup_close_ int fd = open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC);
-
-        return fd >= 0;
+/* Returns NULL if the operator can be asked for passwords. */
+static const char *find_remedy(const Operator *o) {
+        if (!args.ask_password)
+                return "run setup without --no-ask-password";
+        if (!terminal_exists())
+                return "run setup at a terminal";
+        if (operator_input_is_logged(o))
+                return "run setup without sudo, which logs what you type on this host";
+        return NULL;
 }
 
 int verb_setup(int argc, char **argv) {
-        _cleanup_(site_done) Site site = {
-                .login.ask_password = args.ask_password && has_terminal(),
-                .common = { .mail = args.mail, .nights = args.nights },
-        };
+        _cleanup_(site_done) Site site = { .common = { .mail = args.mail, .nights = args.nights } };
         _cleanup_free_ char *why = NULL;
         int k, r;
 
@@ -444,17 +552,15 @@ int verb_setup(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
 
-        if (geteuid() != 0) {
-                r = operator_become_root(args.ask_password);
-                fprintf(stderr, "dhetcd: setup needs root, and sudo cannot be run: %s\n", strerror(-r));
-                return EXIT_FAILED;
-        }
+        terminal_on_interrupt(INTERRUPTED UNCHANGED);
 
         r = operator_find(&site.login.operator);
         if (r < 0)
                 return client_fail(r);
         if (operator_is_denied_a_shell(&site.login.operator))
                 return site_report(NULL, "setup needs root's login, or an account whose sudo allows /bin/sh", -EPERM);
+
+        site.login.remedy = find_remedy(&site.login.operator);
 
         r = args.package ? package_file_read(args.package, &site.package, &why) : 0;
         if (r < 0)

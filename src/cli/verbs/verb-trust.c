@@ -28,7 +28,8 @@
 typedef struct Trust {
         const Config *config;
         const char *address;
-        const char *ssh_name;     /* what ssh connects to */
+        const char *ssh_name; /* what ssh connects to */
+        unsigned port;
         json_t *results;          /* for --json= */
         char *name;               /* in known_hosts */
         KnownKeys offered, known; /* by the host; for it, in both files */
@@ -56,7 +57,7 @@ static int lookup_known_keys(Trust *t, const char *file) {
 }
 
 static int scan(Trust *t) {
-        _cleanup_free_ char *port = format("%u", t->config->ssh_port), *seconds = NULL, *output = NULL;
+        _cleanup_free_ char *port = format("%u", t->port), *seconds = NULL, *output = NULL;
         Waiting *waiting;
         int r;
 
@@ -90,9 +91,9 @@ static int find_out(Trust *t) {
         if (r == -ETIMEDOUT || t->offered.n == 0) {
                 fprintf(stderr,
                         "dhetcd: %s: no ssh server answered on port %u, or it is temporarily refusing connections. If "
-                        "it listens at another address, set HostName=ETCD-ADDRESS SSH-ADDRESS in the section [ssh] of "
-                        "/etc/dhetcd/dhetcd.conf; %s\n",
-                        t->address, t->config->ssh_port, advise_on(t->address, "see", "systemctl status sshd"));
+                        "it listens at another address or port, set HostName= or HostPort= of dhetcd.conf(5), or let "
+                        "\"dhetcd setup\" find them; %s\n",
+                        t->address, t->port, advise_on(t->address, "see", "systemctl status sshd"));
                 return EXIT_FAILED;
         }
         return EXIT_DONE;
@@ -417,7 +418,8 @@ static int trust_one(const Config *config, const char *address, json_t *results)
         _cleanup_(trust_done) Trust t = { .config = config, .address = address, .results = results };
 
         t.ssh_name = host_names_find(config->ssh_host_names, address);
-        t.name = known_host_name(t.ssh_name, config->ssh_port);
+        t.port = host_ports_find(config->ssh_host_ports, address, config->ssh_port);
+        t.name = known_host_name(t.ssh_name, t.port);
         if (!t.name)
                 return client_fail(-ENOMEM);
 

@@ -74,8 +74,8 @@ class SetupCase(LabCase):
                     break
                 said += more.replace("\r", "")
                 for question, answer in {**ANSWERS, **(answers or {})}.items():
-                    if re.search(question, said[answered:]):
-                        terminal.stdin.write(answer.encode() + b"\n")
+                    if answer is not None and re.search(question, said[answered:]):
+                        terminal.stdin.write(answer.encode() + (b"" if answer == "\x03" else b"\n"))
                         answered = len(said)
             terminal.wait(30)
         print(f"alice@dh1$ {command}\n{said[-3500:]}")
@@ -154,6 +154,8 @@ class FiveCommands(SetupCase):
         said = self.type(setup)
         self.assertIn("Afterwards: 3 voting members.", said)
         self.assertEqual(said.count("Password for sudo"), 1)
+        self.assertLessEqual(sum(len(line.rstrip()) // 80 + 1 for line in said.splitlines()), 40)
+        self.assertIn(f"sudo dhetcd schedule {address(2)} {address(3)} --on", said.splitlines()[-1])
         self.assertIn("expected to succeed", self.type(rehearse))
         self.assertRegex(self.type(schedule), "Next: Sat .* 02:00")
         self.type(re.search(r"`([^`]*dhetcd unschedule [^`]*)`", self.page)[1])
@@ -232,7 +234,7 @@ class Setup(SetupCase):
         self.assertIn("neither a Debian package nor an RPM", self.dhetcd("setup", "--package=/etc/hosts").stderr)
         self.assertIn(f"{address(2)}: the ssh login failed", self.dhetcd("setup", "--yes", "dh2").stderr)
         said = self.type(self.COMMAND, REFUSED, {r"Password for sudo on .*: $": ""})
-        self.assertIn(f"{address(2)}: sudo needs a password", said)
+        self.assertIn("On this host: sudo needs a password", said)
         self.assertIn("Nothing was changed", self.type(self.COMMAND, REFUSED, {r'Type "yes": $': "no"}))
         self.assertEqual(self.files(), before)
 
@@ -335,9 +337,8 @@ class LeavingHosts(SetupCase):
     def replace_dead_member(self):
         """Setup goes on without it, and it hears of its order although it has lost its key."""
         self.lab.cut_power("dh3")
-        done = self.dhetcd("setup", "--yes", "--nights", "dh4")
-        self.assertEqual(done.returncode, REFUSED)
-        self.assertIn(f"{address(3)}: it was left out", done.stderr)
+        self.assertIn(f"{address(3)}: it was left out", self.dhetcd("setup", "--yes").stderr)
+        self.assertIn(f"dhetcd replace {address(3)} {address(4)}\n", self.succeeds("setup", "--yes", "--nights", "dh4"))
         self.assertIn(f"The ssh key of {address(3)} was revoked", self.succeeds("replace", "--yes", "dh3", "dh4"))
         self.assertEqual(self.accepted("dh2"), [address(1), address(4)])
 

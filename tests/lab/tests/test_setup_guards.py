@@ -14,7 +14,7 @@ class SetupGuards(SetupCase):
     def test_1_sudo_allows_only_dhetcd(self):
         self.sh("dh1", "useradd bob; echo 'bob ALL=NOPASSWD: /usr/bin/dhetcd' >/etc/sudoers.d/bob")
         before = self.files()
-        done = self.sh("dh1", "runuser -u bob -- dhetcd setup --yes dh2", check=False)
+        done = self.sh("dh1", "runuser -u bob -- sudo dhetcd setup --yes dh2", check=False)
         self.assertEqual(done.returncode, REFUSED, done.stderr)
         self.assertIn("whose sudo allows /bin/sh", done.stderr)
         self.assertEqual(self.files(), before)

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "terminal.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <termios.h>
+
+#include "basic/fs.h"
+#include "basic/string-util.h"
+
+#define ANSWER_SIZE 4097U /* a terminal's longest line, and the NUL */
+
+static const char *volatile last_words;
+static volatile sig_atomic_t silenced_fd = -EBADF;
+static struct termios usual_mode;
+
+static int open_terminal(void) {
+        int fd = open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC);
+
+        return fd < 0 ? -errno : fd;
+}
+
+bool terminal_exists(void) {
+        _cleanup_close_ int fd = open_terminal();
+
+        return fd >= 0;
+}
+
+static void on_interrupt(int signal) {
+        if (silenced_fd >= 0)
+                (void) tcsetattr(silenced_fd, TCSAFLUSH, &usual_mode);
+        (void) (write(STDERR_FILENO, last_words, strlen(last_words)) < 0);
+        (void) raise(signal);
+}
+
+void terminal_on_interrupt(const char *text) {
+        const struct sigaction action = { .sa_handler = on_interrupt, .sa_flags = (int) SA_RESETHAND };
+
+        last_words = text;
+        (void) sigaction(SIGINT, &action, NULL);
+        (void) sigaction(SIGTERM, &action, NULL);
+}
+
+char *secret_free(char *secret) {
+        if (secret)
+                explicit_bzero(secret, strlen(secret));
+        free(secret);
+        return NULL;
+}
+
+static int read_answer(int fd, const char *question, unsigned seconds, char answer[static ANSWER_SIZE]) {
+        struct pollfd p = { fd, POLLIN };
+        ssize_t n;
+        int r;
+
+        r = write_all(fd, question, strlen(question));
+        if (r < 0)
+                return r;
+
+        r = poll(&p, 1, (int) seconds * 1000);
+        if (r < 0)
+                return -errno;
+        if (r == 0)
+                return -ETIMEDOUT;
+
+        n = read(fd, answer, ANSWER_SIZE - 1);
+        if (n < 0)
+                return -errno;
+
+        /* A second line would reach sudo's command, and its log of the input. */
+        n = (ssize_t) strcspn(answer, "\r\n");
+        if (n == 0 || answer[n] == '\0')
+                return -ENOKEY;
+
+        explicit_bzero(answer + n, ANSWER_SIZE - (size_t) n);
+        answer[n] = '\n';
+        return 0;
+}
+
+int terminal_ask_secret(const char *question, unsigned seconds, char **ret) {
+        _cleanup_(secret_freep) char *answer = calloc(1, ANSWER_SIZE);
+        _cleanup_close_ int fd = open_terminal();
+        struct termios silent;
+        int r;
+
+        if (!answer)
+                return -ENOMEM;
+        if (fd < 0)
+                return fd;
+        if (tcgetattr(fd, &usual_mode) < 0)
+                return -errno;
+
+        silent = usual_mode;
+        silent.c_lflag = (silent.c_lflag | ICANON | ISIG) & ~(tcflag_t) (ECHO | ECHONL);
+        silent.c_iflag |= ICRNL;
+        silenced_fd = fd;
+        r = tcsetattr(fd, TCSAFLUSH, &silent) < 0 ? -errno : read_answer(fd, question, seconds, answer);
+        (void) tcsetattr(fd, TCSAFLUSH, &usual_mode);
+        silenced_fd = -EBADF;
+        (void) (write_all(fd, "\n", 1) < 0);
+        if (r < 0)
+                return r;
+
+        *ret = TAKE_PTR(answer);
+        return 0;
+}

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "verdict.h"
+
+#include "basic/error.h"
+#include "cli/cli.h"
+#include "protocol/probe.h"
+
+#define PLAN_SECONDS 300U
+#define EXAMPLE_DATE "--on 'Sat 02:00' --until 05:00"
+
+/* The job for which the nodes were set up. */
+typedef struct NextJob {
+        const char *sudo;
+        const char *old; /* the dead member that the node replaces, or NULL */
+        char **nodes, **bare;
+        char *words; /* the job's arguments */
+} NextJob;
+
+static void next_job_done(NextJob *j) {
+        strv_free(j->nodes);
+        strv_free(j->bare);
+        free(j->words);
+}
+
+static int find_next_job(Site *site, NextJob *ret) {
+        FOREACH_SITE_HOST (h, site)
+                if (h->dead && !ret->old)
+                        ret->old = h->address;
+
+        FOREACH_SITE_HOST (h, site) {
+                if (!h->named || h->member || (ret->old && ret->nodes))
+                        continue;
+                if (strv_append(&ret->nodes, h->address) < 0)
+                        return -ENOMEM;
+                if (!h->identity.has_deephaven && strv_append(&ret->bare, h->address) < 0)
+                        return -ENOMEM;
+        }
+        if (!ret->nodes)
+                return 0;
+
+        ret->sudo = site->login.operator.name || geteuid() != 0 ? "sudo " : "";
+        ret->words = ret->old ? format("%s %s", ret->old, *ret->nodes) : strv_join(ret->nodes, " ");
+        return ret->words ? 0 : -ENOMEM;
+}
+
+/* Returns the exit code of "dhetcd plan", and its JSON. */
+static int ask_for_plan(const Site *site, const NextJob *j, json_t **ret, char **reterr) {
+        _cleanup_free_ char *line = format("%s%s\n", j->old ? "replace " : "", j->words), *output = NULL;
+        int r;
+
+        if (!line)
+                return -ENOMEM;
+
+        r = session_run(site->here, "plan", line, strlen(line), PLAN_SECONDS, &output, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = json_loads(strchrnul(output, '{'), JSON_DISABLE_EOF_CHECK, NULL);
+        if (!*ret)
+                return fail(reterr, -EBADMSG, "it ended with status %d, and without a plan", r);
+        return r;
+}
+
+static void print_forecast(const NextJob *j, const PlanAnswer *plan) {
+        unsigned outage = 0;
+
+        FOREACH_ITEM (step, plan->forecast, steps)
+                outage += step->outage_seconds;
+
+        printf("The %s would take about %u s, ", j->old ? "replacement" : "addition", plan->forecast->seconds);
+        if (outage > 0)
+                printf("up to %u s of them without writes.\n", outage);
+        else
+                puts("and no outage is expected.");
+        printf("Afterwards: %u voting members. ", plan->forecast->members_after);
+        printf("%s: %sdhetcd plan %s%s\n", strv_length(plan->hazards) > 0 ? "Read its notes" : "Each step", j->sudo,
+               j->old ? "replace " : "", j->words);
+        fflush(stdout);
+}
+
+static void print_next_command(const NextJob *j) {
+        if (j->old)
+                fprintf(stderr, "To replace the member that is down%s, run:\n  %sdhetcd replace %s\n",
+                        j->bare ? ", once the vendor's installer has put Deephaven there" : "", j->sudo, j->words);
+        else if (j->bare)
+                fprintf(stderr,
+                        "To schedule the vendor's installer and the addition, run:\n"
+                        "  %sdhetcd schedule --installer-dir=INSTALLER-FOLDER %s " EXAMPLE_DATE "\n",
+                        j->sudo, j->words);
+        else
+                fprintf(stderr,
+                        "To schedule it (with --installer-dir=, the vendor's installer runs too), run:\n"
+                        "  %sdhetcd schedule %s " EXAMPLE_DATE "\n",
+                        j->sudo, j->words);
+}
+
+/* The plan cannot succeed before the vendor's installer has run, and that is the next step. */
+static int report_bare(const NextJob *j) {
+        _cleanup_free_ char *bare = strv_join(j->bare, ", ");
+
+        if (!bare)
+                return client_fail(-ENOMEM);
+        if (args.quiet)
+                return EXIT_DONE;
+
+        fprintf(stderr, "Deephaven is not on %s yet, so there is no plan.\n", bare);
+        print_next_command(j);
+        return EXIT_DONE;
+}
+
+static int report_plan(const NextJob *j, const json_t *json) {
+        _cleanup_(plan_answer_done) PlanAnswer plan = {};
+        int k;
+
+        k = client_read_record(json, plan_answer_type(), &plan);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (plan.refused) {
+                fprintf(stderr, "dhetcd: The %s would be refused: ", j->old ? "replacement" : "addition");
+                print_clean(stderr, plan.cause ?: "?");
+                fputc('\n', stderr);
+                return EXIT_FAILED;
+        }
+        if (args.quiet)
+                return EXIT_DONE;
+
+        print_forecast(j, &plan);
+        print_next_command(j);
+        return EXIT_DONE;
+}
+
+int verdict_print(Site *site) {
+        _cleanup_(next_job_done) NextJob job = {};
+        _cleanup_json_ json_t *json = NULL;
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = find_next_job(site, &job);
+        if (r < 0)
+                return client_fail(r);
+        if (!job.nodes)
+                return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
+        if (job.bare && args.json == JSON_OFF)
+                return report_bare(&job);
+
+        r = ask_for_plan(site, &job, &json, &why);
+        if (r < 0) {
+                (void) fail_prefix(&why, r, "The plan cannot be made");
+                return site_report(NULL, why, r);
+        }
+        if (args.json == JSON_OFF)
+                return report_plan(&job, json);
+        if (print_json(json) != EXIT_DONE)
+                return EXIT_FAILED;
+
+        return r == EXIT_FAILED && job.bare ? EXIT_DONE : r;
+}

@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "sshd.h"
+
+#include <assert.h>
+
+#include "basic/error.h"
+#include "basic/problem.h"
+#include "basic/process.h"
+
+#define ASK_SECONDS 10U
+#define USUAL_PORT 22U
+#define COMMAND_LINE_MAX 8192U
+
+void sshd_done(Sshd *s) {
+        pool_free(s->pool);
+        strv_free(s->host_key_files);
+        *s = (Sshd){};
+}
+
+/* ---- the text ---- */
+
+static bool is_wildcard(const char *address) {
+        return streq(address, "") || streq(address, "0.0.0.0") || streq(address, "::");
+}
+
+/* The value is "ADDRESS:PORT" or "[ADDRESS]:PORT", and may be followed by other words. */
+static void add_listener(Sshd *s, char *value, bool of_socket) {
+        char *address = value + (*value == '['), *colon;
+        SshdListener l = {};
+        unsigned long port;
+
+        value[strcspn(value, " ")] = '\0';
+        colon = strrchr(address, ':');
+        if (!colon || s->n_listeners == SSHD_LISTENERS_MAX)
+                return;
+
+        port = strtoul(colon + 1, NULL, 10);
+        *colon = '\0';
+        address[strcspn(address, "]")] = '\0';
+        if (port < 1 || port > 65535 || (!is_wildcard(address) && address_check(address) < 0))
+                return;
+
+        /* Unlike sshd, systemd also takes IPv4 on "::". */
+        if (!of_socket || !streq(address, "::"))
+                (void) snprintf(l.address, sizeof(l.address), "%s", address);
+        l.port = (unsigned) port;
+        s->listeners[s->n_listeners++] = l;
+}
+
+static bool has_method(char *methods, const char *method) {
+        while (methods)
+                if (streq(strsep(&methods, " "), method))
+                        return true;
+        return false;
+}
+
+static const char *unless_none(const char *value) {
+        return strcasecmp(value, "none") == 0 ? NULL : value;
+}
+
+static int parse_setting(Sshd *s, const char *name, char *value) {
+        if (strcasecmp(name, "hostkey") == 0)
+                return strv_append(&s->host_key_files, value);
+
+        if (strcasecmp(name, "authorizedkeysfile") == 0)
+                s->key_files = value;
+        else if (strcasecmp(name, "authorizedkeyscommand") == 0)
+                s->key_command = unless_none(value);
+        else if (strcasecmp(name, "authorizedkeyscommanduser") == 0)
+                s->key_command_user = unless_none(value);
+        else if (strcasecmp(name, "pubkeyauthentication") == 0)
+                s->refuses_keys = streq(value, "no");
+        else if (strcasecmp(name, "authenticationmethods") == 0)
+                s->needs_more = !streq(value, "any") && !has_method(value, "publickey");
+        return 0;
+}
+
+int sshd_parse(const char *text, Sshd *ret) {
+        char *rest = pool_strdup(&ret->pool, text);
+        bool has_socket = false;
+
+        assert(text);
+
+        if (!rest)
+                return -ENOMEM;
+
+        while (rest) {
+                char *value = strsep(&rest, "\r\n");
+                const char *name = strsep(&value, " =");
+                int r;
+
+                if (!value)
+                        continue;
+
+                if (streq(name, "Listen")) {
+                        if (!has_socket)
+                                ret->n_listeners = 0;
+                        has_socket = true;
+                        add_listener(ret, value, /* of_socket= */ true);
+                } else if (strcasecmp(name, "listenaddress") == 0 && !has_socket)
+                        add_listener(ret, value, /* of_socket= */ false);
+
+                r = parse_setting(ret, name, value);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+char *sshd_expand(const char *word, const struct passwd *user, const char *key) {
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        FILE *f;
+
+        f = open_memstream(&text, &size);
+        if (!f)
+                return NULL;
+
+        for (const char *p = word; *p; p++) {
+                if (*p != '%' || p[1] == '\0') {
+                        fputc(*p, f);
+                        continue;
+                }
+
+                p++;
+                if (*p == 'h')
+                        fputs(user->pw_dir, f);
+                else if (*p == 'u')
+                        fputs(user->pw_name, f);
+                else if (*p == 'U')
+                        fprintf(f, "%u", (unsigned) user->pw_uid);
+                else if (*p == 't' && key)
+                        fwrite(key, 1, strcspn(key, " "), f);
+                else if (*p == 'k' && key)
+                        fputs(strchrnul(key, ' ') + (strchr(key, ' ') != NULL), f);
+                else
+                        fputc(*p, f);
+        }
+        if (fclose(f) != 0)
+                return NULL;
+
+        return TAKE_PTR(text);
+}
+
+int sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) {
+        _cleanup_free_ char *words = strdup(s->key_files ?: "");
+        char *rest = NULL;
+
+        if (!words)
+                return -ENOMEM;
+
+        for (const char *word = strtok_r(words, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
+                _cleanup_free_ char *expanded = sshd_expand(word, user, NULL), *path = NULL;
+
+                if (!expanded)
+                        return -ENOMEM;
+                if (!unless_none(word))
+                        continue;
+
+                path = *expanded == '/' ? strdup(expanded) : format("%s/%s", user->pw_dir, expanded);
+                if (!path || strv_append(ret, path) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+/* ---- the way to the host ---- */
+
+static bool accepts_address(const SshdListener *l, const char *address) {
+        if (!address || streq(l->address, "") || streq(l->address, address))
+                return true;
+        return streq(l->address, strchr(address, ':') ? "::" : "0.0.0.0");
+}
+
+/* A setting that fits stays, so that a second setup changes nothing. Otherwise the operator's login shows which of
+ * several listeners a firewall lets through. */
+static unsigned rank_listener(const SshdListener *l, const SshdWish *wish) {
+        unsigned rank = 1;
+
+        if (accepts_address(l, wish->address))
+                rank += 32;
+        if (l->port == wish->port && l->port != USUAL_PORT)
+                rank += 16;
+        if (streq(l->address, wish->working.address))
+                rank += 8;
+        if (l->port == wish->working.port)
+                rank += 4;
+        if (l->port == USUAL_PORT)
+                rank += 2;
+        return rank;
+}
+
+bool sshd_choose(const Sshd *s, const SshdWish *wish, SshdListener *ret) {
+        unsigned best = 0;
+
+        for (size_t i = 0; i < s->n_listeners; i++) {
+                SshdListener l = s->listeners[i];
+
+                /* An sshd for the other family of addresses is reached where the operator has reached it. */
+                if (is_wildcard(l.address) && !accepts_address(&l, wish->address)) {
+                        if (!*wish->working.address || !accepts_address(&l, wish->working.address))
+                                continue;
+                        strcpy(l.address, wish->working.address);
+                }
+                if (rank_listener(&l, wish) <= best)
+                        continue;
+
+                best = rank_listener(&l, wish);
+                *ret = l;
+        }
+        if (best > 0 && accepts_address(ret, wish->address))
+                *ret->address = '\0';
+        return best > 0;
+}
+
+/* ---- this host's sshd ---- */
+
+/* sshd rewrites its command line to "sshd: /usr/sbin/sshd -D OPTIONS [listener] …". */
+static int add_running_options(const char *unit, char ***argv) {
+        const char *const show[] = { "systemctl", "show", "--property=MainPID", "--value", unit, NULL };
+        _cleanup_free_ char *pid = NULL, *path = NULL;
+        _cleanup_(fclosep) FILE *f = NULL;
+        char line[COMMAND_LINE_MAX], *rest = NULL;
+        size_t n;
+
+        if (program_read(show, ASK_SECONDS, &pid) != 0)
+                return 0;
+
+        path = format("/proc/%lu/cmdline", strtoul(pid, NULL, 10));
+        f = path ? fopen(path, "re") : NULL;
+        if (!f)
+                return 0;
+
+        n = fread(line, 1, sizeof(line) - 1, f);
+        for (size_t i = 0; i < n; i++)
+                line[i] = line[i] ?: ' ';
+        line[n] = '\0';
+
+        for (const char *word = strtok_r(strstr(line, " -") ?: line + n, " ", &rest); word && *word != '[';
+             word = strtok_r(NULL, " ", &rest))
+                if (strv_append(argv, word) < 0)
+                        return -ENOMEM;
+        return 1;
+}
+
+static int run_sshd(const char *connection, const char *unit, Sshd *ret) {
+        _cleanup_strv_ char **argv =
+                strv_copy((char *const[]){ (char *) "sshd", (char *) "-T", (char *) "-C", (char *) connection, NULL });
+        _cleanup_free_ char *output = NULL;
+        int r;
+
+        if (!argv)
+                return -ENOMEM;
+
+        r = unit ? add_running_options(unit, &argv) : 1;
+        if (r <= 0)
+                return r;
+        if (program_read((const char *const *) argv, ASK_SECONDS, &output) != 0)
+                return 0;
+
+        sshd_done(ret);
+        r = sshd_parse(output, ret);
+        if (r < 0)
+                return r;
+
+        return ret->key_files != NULL;
+}
+
+static int ask_at_port(const char *account, const char *from, const char *own_address, unsigned port, Sshd *ret,
+                       char **reterr) {
+        static const char *const units[] = { "ssh.service", "sshd.service", NULL };
+        _cleanup_free_ char *connection =
+                format("user=%s,host=%s,addr=%s,laddr=%s,lport=%u", account, from, from, own_address, port);
+
+        if (!connection)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < ELEMENTSOF(units); i++) {
+                int r = run_sshd(connection, units[i], ret);
+                if (r < 0)
+                        return r;
+                if (r > 0)
+                        return 0;
+        }
+        return fail(reterr, -EIO, "sshd does not tell its settings; %s", advise("see", "sshd -T -C %s", connection));
+}
+
+/* The settings may depend on the port, which only the first answer tells. */
+int sshd_ask(const char *account, const char *from, const char *own_address, Sshd *ret, char **reterr) {
+        SshdListener l;
+        int r;
+
+        r = ask_at_port(account, from, own_address, USUAL_PORT, ret, reterr);
+        if (r < 0)
+                return r;
+        if (!sshd_choose(ret, &(SshdWish){ .address = own_address }, &l) || (l.port == USUAL_PORT && !*l.address))
+                return 0;
+
+        return ask_at_port(account, from, *l.address ? l.address : own_address, l.port, ret, reterr);
+}

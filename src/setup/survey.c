@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What "dhetcd setup" needs to know of the host on which it runs. It runs without root, and cannot read this itself. */
+
+#include "action.h"
+#include "basic/error.h"
+#include "basic/fs.h"
+#include "disk/login-keys.h"
+#include "disk/outbox.h"
+#include "disk/own-address.h"
+#include "protocol/probe.h"
+#include "remote/manager-call.h"
+
+#define SETTINGS_MAX 1024U
+#define NOTIFY_SIZE_MAX (64U * 1024U)
+#define MANAGER_TIMEOUT (120 * USEC_PER_SEC)
+
+/* ---- the settings ---- */
+
+static int add_setting(void *userdata, const char *section, const char *name, const char *value, const char *source) {
+        SetupAnswer *answer = userdata;
+        SetupSetting *s = answer->survey->settings + answer->survey->n_settings;
+
+        /* For this one key an empty value is not the default. */
+        if (!source && !(streq(name, "TextfileDirectory") && *value == '\0'))
+                return 0;
+        if (streq(name, "HostName") || streq(name, "HostPort"))
+                return 0;
+        if (answer->survey->n_settings == SETTINGS_MAX)
+                return -E2BIG;
+
+        *s = (SetupSetting){ section, name, pool_strdup(&answer->pool, value) };
+        answer->survey->n_settings++;
+        return s->value ? 0 : -ENOMEM;
+}
+
+static int find_settings(Action *a, char **reterr) {
+        SetupSurvey *s = a->answer.survey;
+        const Config *config;
+        int r;
+
+        r = config_load(NULL, &a->future, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = config_load_with(NULL, SETUP_DROPIN, "\n", &a->own, reterr);
+        if (r < 0)
+                return r;
+
+        /* An account in the site's own settings takes precedence over the account of an earlier setup. */
+        config = a->future;
+        s->account = login_account(streq(a->own->ssh_user, "root") ? config : a->own);
+        s->port = config->ssh_port;
+        s->connect_timeout = config->ssh_connect_timeout_sec;
+        s->host_names = config->ssh_host_names;
+        s->host_ports = config->ssh_host_ports;
+        s->own_host_names = a->own->ssh_host_names;
+        s->own_host_ports = a->own->ssh_host_ports;
+        s->settings = pool_calloc(&a->answer.pool, SETTINGS_MAX, sizeof(SetupSetting));
+        if (!s->settings)
+                return -ENOMEM;
+
+        return config_each(config, add_setting, &a->answer);
+}
+
+static int find_recipients(SetupAnswer *answer, char **reterr) {
+        _cleanup_json_ json_t *as_text = NULL;
+        char *notify;
+        int r;
+
+        r = read_file(NOTIFY_CONF, NOTIFY_SIZE_MAX, /* follow= */ true, &notify, NULL);
+        if (r == -ENOENT)
+                return 0;
+        if (r < 0)
+                return fail_to_read(reterr, r, NOTIFY_CONF, NOTIFY_SIZE_MAX);
+
+        if (!pool_take(&answer->pool, notify))
+                return -ENOMEM;
+
+        as_text = json_string(notify);
+        if (!as_text)
+                return fail(reterr, -EILSEQ, NOTIFY_CONF " is not UTF-8; save it as UTF-8");
+
+        answer->survey->notify = notify;
+        return 0;
+}
+
+/* ---- the hosts ---- */
+
+static int find_members(Action *a, sd_bus *bus, char **reterr) {
+        _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
+        SetupSurvey *s = a->answer.survey;
+        int r;
+
+        r = manager_call(bus, "Probe", MANAGER_TIMEOUT, cluster_answer_type(), &answer, reterr);
+        if (r < 0)
+                return r;
+
+        s->members = pool_calloc(&a->answer.pool, answer.cluster->n_members, sizeof(SetupPeer));
+        if (!s->members)
+                return -ENOMEM;
+
+        FOREACH_ITEM (member, answer.cluster, members) {
+                if (member->address && address_check(member->address) >= 0)
+                        s->members[s->n_members++] = (SetupPeer){
+                                .address = pool_strdup(&a->answer.pool, member->address),
+                                .dead = !member->answers,
+                        };
+                else if (action_note(a, "The member %s has no address, and is left out.", SHORT(member->name ?: "?")) <
+                         0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+static int find_waiting_nodes(SetupAnswer *answer) {
+        _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
+        _cleanup_(login_keys_done) LoginKeys keys = {};
+        _cleanup_(history_done) History history = {};
+        SetupSurvey *s = answer->survey;
+
+        (void) (history_load(HISTORY_PATH, &history, NULL) < 0); /* the doctor reports a damaged history */
+        s->entries = history.n;
+
+        /* A file that cannot be read is reported when this host is asked for its changes. */
+        if (login_file_open(s->account, /* create= */ false, &file, NULL) < 0 || login_keys_parse(file.text, &keys) < 0)
+                return 0;
+
+        s->waiting = pool_calloc(&answer->pool, keys.n_items, sizeof(SetupPeer));
+        if (!s->waiting)
+                return -ENOMEM;
+
+        FOREACH_ITEM (key, &keys, items)
+                if (login_key_waits(key, &history))
+                        s->waiting[s->n_waiting++] = (SetupPeer){
+                                .address = pool_strdup(&answer->pool, key->address),
+                                .new_after = key->new_after,
+                        };
+        return 0;
+}
+
+static int resolve_names(Action *a, sd_bus *bus, char **reterr) {
+        _cleanup_strv_ char **addresses = NULL;
+
+        STRV_FOREACH (name, a->request.names) {
+                _cleanup_(resolve_answer_done) ResolveAnswer resolved = {};
+                int r;
+
+                r = manager_resolve(bus, *name, MANAGER_TIMEOUT, &resolved, reterr);
+                if (r < 0)
+                        return r;
+
+                r = strv_append(&addresses, resolved.address ?: "");
+                if (r < 0)
+                        return r;
+        }
+
+        a->answer.survey->resolved = pool_texts(&a->answer.pool, addresses);
+        return a->answer.survey->resolved ? 0 : -ENOMEM;
+}
+
+static int survey(Action *a, char **reterr) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        int r;
+
+        r = find_settings(a, reterr);
+        if (r < 0)
+                return r;
+
+        r = find_recipients(&a->answer, reterr);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_open_system(&bus);
+        if (r < 0)
+                return fail(reterr, r, "the system bus does not answer: %s", strerror(-r));
+
+        r = find_members(a, bus, reterr);
+        if (r < 0)
+                return r;
+
+        r = resolve_names(a, bus, reterr);
+        if (r < 0)
+                return r;
+
+        return find_waiting_nodes(&a->answer);
+}
+
+int action_survey(Action *a, char **reterr) {
+        char address[256];
+        int r;
+
+        a->answer.survey = pool_calloc(&a->answer.pool, 1, sizeof(SetupSurvey));
+        if (!a->answer.survey)
+                return -ENOMEM;
+
+        a->answer.survey->address = pool_strdup(&a->answer.pool, host_own_address(address));
+        r = survey(a, reterr);
+        if (r < 0)
+                a->answer.survey = NULL;
+        return r;
+}
