@@ -26,6 +26,7 @@ if get_option('fuzz')
     'monit-output' : [[], disk, []],
     'next-command' : [[], protocol, []],
     'package' : [[], disk, []],
+    'sshd' : [[], disk, []],
     'survey' : [[], inspect, []],
   }
   fuzz_all = []

@@ -71,6 +71,7 @@ else
     'snapshot-diff' : [['snapshot-fixture.c'], txn],
     'snapshot-mounts' : [['snapshot-fixture.c'], txn],
     'ssh-command' : [[], remote],
+    'sshd' : [[], disk],
     'string-util' : [[], basic],
     'table' : [['../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'text-diff' : [[], basic],
