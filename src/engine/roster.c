@@ -92,6 +92,7 @@ SshOptions work_ssh_options(const Work *w) {
                 .port = w->config->ssh_port,
                 .connect_timeout = w->config->ssh_connect_timeout_sec,
                 .host_names = w->config->ssh_host_names,
+                .host_ports = w->config->ssh_host_ports,
         };
 }
 

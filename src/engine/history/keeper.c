@@ -352,7 +352,7 @@ static bool accepts_ssh(const Config *config, const char *address) {
         char port[16];
         bool accepts;
 
-        (void) snprintf(port, sizeof(port), "%u", config->ssh_port);
+        (void) snprintf(port, sizeof(port), "%u", host_ports_find(config->ssh_host_ports, address, config->ssh_port));
         if (getaddrinfo(host_names_find(config->ssh_host_names, address), port, &hints, &found) != 0)
                 return false;
 
