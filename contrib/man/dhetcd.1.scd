@@ -81,8 +81,8 @@ precedence over an abbreviation.
 
 ## Setting up
 
-*setup* [_NODE_...]; *setup --remove* _NODE_...
-	Prepare the members and each _NODE_, or revoke a former member's access. See *dhetcd-setup*(1).
+*setup* [_NODE_...]; *setup --remove* _NODE_...|*--all*
+	Prepare the members and each _NODE_, or revoke access. See *dhetcd-setup*(1).
 
 *trust* _HOST_...
 	Fetch each host's ssh host keys, show their fingerprints, ask, and store them in *KnownHostsFile=* of *dhetcd.conf*(5). Without a
@@ -334,7 +334,7 @@ These options apply to *renew*.
 	With *prune-data*: only this job's data. Give the whole ID.
 
 *--without=*_ADDRESS_, *--all*, *--takeover*
-	With *recover*: see above.
+	With *recover*, and *--all* with *setup*: see above.
 
 *--nightly*, *--export=*_FILE_, *--verify*
 	With *backup*: see *dhetcd-backup*(1).
