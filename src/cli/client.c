@@ -27,8 +27,8 @@ static char *explain_bus_error(const sd_bus_error *error) {
                 return format("dhetcdd did not start; see \"%s\" and \"%s\"", advise(NULL, "systemctl status dhetcdd"),
                               advise(NULL, "journalctl -u dhetcdd"));
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
-                return strdup("This needs an administrator's authentication. Run it as root, or on a terminal without "
-                              "--no-ask-password");
+                return format("This needs an administrator's authentication. Run it with sudo%s",
+                              args.ask_password ? "" : ", or on a terminal without --no-ask-password");
         return NULL;
 }
 
