@@ -7,7 +7,6 @@ import unittest
 from support import CONF, FOUND, REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, USAGE, LabCase, address, run
 
 KEY, KNOWN, PINNED = "/etc/dhetcd/ssh/id_ed25519", "/etc/ssh/ssh_known_hosts", "/etc/dhetcd/known_hosts"
-MADE_KEY = "/etc/dhetcd/ssh/id_ecdsa"  # of a type that hosts in FIPS mode accept, too
 ALLOWED = "/root/.ssh/authorized_keys"
 COMMAND = re.compile(r"(?:: |')((?:dhetcd|journalctl|ssh|ssh-keygen|systemctl) (?:(?!\. [A-Z])[^\n)])+)")
 
@@ -56,22 +55,13 @@ class Hints(LabCase):
         self.assertIn("No route to host", self.type(command))
 
     def test_no_key_here(self):
-        for path in (KEY, KEY + ".pub"):
-            self.lab.exec("dh1", ["cp", "-a", path, "/root"])
-            self.addCleanup(self.lab.exec, "dh1", ["mv", "/root/" + path.split("/")[-1], path])
-            self.lab.exec("dh1", ["rm", path])
-        self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", MADE_KEY, MADE_KEY + ".pub"])
-        self.type(self.hint("Permission denied", "this host has no ssh key", "authorized_keys on that host", hosts=2))
-        for host in ("dh2", "dh3"):
-            self.lab.exec(host, ["cp", "-a", ALLOWED, "/root/allowed"])
-            self.addCleanup(self.lab.exec, host, ["mv", "/root/allowed", ALLOWED])
-            self.lab.exec(host, ["tee", "-a", ALLOWED], input=self.lab.read("dh1", MADE_KEY + ".pub"))
-        self.assert_fixed()
+        self.moved("dh1", KEY)
+        command = self.hint("Permission denied", "this host has no ssh key", hosts=2)
+        self.assertRegex(command, r"^dhetcd setup [\d.]+$")
 
     def test_key_not_allowed_there(self):
         self.moved("dh3", ALLOWED)
-        command = self.hint("Permission denied", "public key is not in the user's authorized_keys")
-        self.assertIn("Permission denied", self.type(command))
+        self.assertEqual(self.hint("Permission denied", "does not accept this host's key"), f"dhetcd setup {address(3)}")
 
     def test_sshd_keeps_the_user_out(self):
         rules = "/etc/ssh/sshd_config.d/10-test.conf"
