@@ -23,7 +23,7 @@
 #define SETUP_CHANGE_KEY "create the ssh key " CONFIG_IDENTITY_FILE("setup")
 #define SETUP_CHANGE_ACCEPT "accept the keys of the other hosts for the account %s"
 #define SETUP_CHANGE_PIN "pin the host keys of the other hosts"
-#define SETUP_CHANGE_STORE "store %sthe site's settings in " CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
+#define SETUP_CHANGE_STORE "store %sthe settings in " CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
 #define SETUP_CHANGE_MAIL "send notifications to %s"
 #define SETUP_CHANGE_ENABLE "enable %s"
 

@@ -250,27 +250,53 @@ static int check_keys(const Site *site, const SiteHost *h, const Way *way) {
 
 /* ---- all hosts ---- */
 
+/* sshd's settings may depend on the address and the port, so it is asked again after a change. */
+static int take_listener(Site *site, SiteHost *h, Way *way, char **reterr) {
+        int r;
+
+        r = choose_listener(site, h, &way->sshd);
+        if (r <= 0)
+                return r;
+
+        return ask_sshd(site, h, way, reterr);
+}
+
 static int find_way(Site *site, SiteHost *h, Way *way, char **reterr) {
+        const SessionWay *own = session_way(h->session);
         int r;
 
         r = ask_sshd(site, h, way, reterr);
         if (r < 0)
                 return r;
 
-        r = choose_listener(site, h, &way->sshd);
+        r = take_listener(site, h, way, reterr);
         if (r < 0)
                 return r;
 
-        /* sshd's settings may depend on the address and the port. */
-        if (r > 0) {
-                h->new_way = pool_format(&site->pool, "use %s, port %u, for ssh to %s", way_name(site, h),
-                                         way_port(site, h), h->address);
-                r = ask_sshd(site, h, way, reterr);
-                if (r < 0)
-                        return r;
-        }
+        r = check_direct(site, h, reterr);
+        if (r >= 0 || own->proxied || own->listener.port == 0)
+                return r;
+
+        /* The operator's login may have reached a second sshd, or the only listener that a firewall lets through. */
+        way->sshd.listeners[0] = own->listener;
+        way->sshd.n_listeners = 1;
+        r = take_listener(site, h, way, reterr);
+        if (r < 0)
+                return r;
 
         return check_direct(site, h, reterr);
+}
+
+static int note_new_way(Site *site, SiteHost *h) {
+        const SetupSurvey *before = site->surveyed.survey;
+
+        if (streq(way_name(site, h), host_names_find(before->host_names, h->address)) &&
+            way_port(site, h) == host_ports_find(before->host_ports, h->address, before->port))
+                return 0;
+
+        h->new_way = pool_format(&site->pool, "use %s, port %u, for ssh to %s", way_name(site, h), way_port(site, h),
+                                 h->address);
+        return h->new_way ? 0 : -ENOMEM;
 }
 
 int ways_find(Site *site) {
@@ -289,6 +315,8 @@ int ways_find(Site *site) {
                         k = site_report(h, why, r);
                 else if (check_keys(site, h, &way) != EXIT_DONE)
                         k = EXIT_FAILED;
+                if (note_new_way(site, h) < 0)
+                        return client_fail(-ENOMEM);
         }
         return k;
 }

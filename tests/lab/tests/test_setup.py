@@ -170,6 +170,7 @@ class FiveCommands(SetupCase):
         self.lab.check_clients(complete=True)
         self.on_monday(*monday)
         self.assertIn("already set up", self.type(setup))
+        self.assertIn("The access is revoked.", self.type("dhetcd setup --remove --all"))
         self.assertEqual(self.sh("dh2", "find /tmp /var/tmp /home -name 'dhetcd*.deb'").stdout, "")
 
 

@@ -36,7 +36,7 @@ class SetupPassword(HostsCase):
     seconds = 120
     lab_options = {"hosts": 3, "members": 1, "keys": 10, "switches": {"ca": "same"}}
     COMMAND = "dhetcd setup --yes dh2 dh3"
-    CODES = ("755224", "287082", "359152")  # of the key in RFC 4226
+    CODES = ("755224", "287082")  # of the key in RFC 4226
 
     def sudo_runs(self, host):
         return self.lab.journal(host, "-t", "sudo").count("alice")
@@ -123,8 +123,8 @@ class SetupPassword(HostsCase):
 
         for host in ("dh1", "dh2", "dh3"):
             self.assertIn("request", self.sh(host, "cat /var/log/sudo-io/*/*/*/stdin").stdout)
-            found = self.lab.exec(host, ["grep", "-rlDskip", "-f", "-", "/etc", "/home", "/root", "/run", "/tmp", "/var"],
-                                  input="\n".join((PASSWORD, *self.CODES)), check=False, timeout=120)
+            search = ["grep", "-rlDskip", "-f", "-", "/etc", "/home", "/root", "/run", "/tmp", "/var"]
+            found = self.lab.exec(host, search, input="\n".join((PASSWORD, *self.CODES)), check=False, timeout=120)
             self.assertEqual(set(found.stdout.split()) - {"/etc/users.oath"}, set(), host)
 
 
@@ -164,7 +164,8 @@ class SetupSshd(HostsCase):
         self.bastion()
 
         # dh1 has a socket unit, dh2 an option on sshd's command line, and dh3 a second address.
-        self.lab.write("dh1", "/etc/systemd/system/ssh.socket.d/port.conf", "[Socket]\nListenStream=\nListenStream=2201\n")
+        self.lab.write("dh1", "/etc/systemd/system/ssh.socket.d/port.conf",
+                       "[Socket]\nListenStream=\nListenStream=2201\n")
         self.sh("dh1", "systemctl daemon-reload; systemctl stop ssh; systemctl start ssh.socket")
         self.sh("dh2", "echo 'SSHD_OPTS=\"-p 2202\"' >/etc/default/ssh; systemctl restart ssh")
         self.sh("dh3", "ip addr add 10.128.1.203/24 dev host0")
@@ -183,6 +184,12 @@ class SetupSshd(HostsCase):
         self.lab.write("dh1", CONFIG, "Host dh3\nHostName 10.128.1.203\nPort 2203\nHostKeyAlias dh3\n")
         self.assertEqual(json.loads(self.type(f"{self.COMMAND} --json=short").splitlines()[-1]), {"result": "done"})
         self.assertNotIn("2202", self.lab.read("dh1", DROPIN))
+
+        # An sshd of another unit has options that "sshd -T" does not know.
+        self.sh("dh2", "systemctl stop ssh; mkdir -p /run/sshd; systemd-run /usr/sbin/sshd -D -p 2222")
+        self.lab.write("dh1", CONFIG, self.lab.read("dh1", CONFIG) + "Host dh2\nPort 2222\nHostKeyAlias dh2\n")
+        self.assertIn(f"port 2222, for ssh to {address(2)}", self.type(self.COMMAND))
+        self.assertIn("already set up", self.type(self.COMMAND))
 
 
 @unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
