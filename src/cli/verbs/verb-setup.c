@@ -187,7 +187,7 @@ static uint64_t hosts_with(Site *site, const char *change) {
 }
 
 static void print_group(Site *site, const SiteHost *first, uint64_t hosts) {
-        fprintf(stderr, "%sOn", colour_on(2, COLOUR_BOLD));
+        fprintf(stderr, "%sTo be done on", colour_on(2, COLOUR_BOLD));
         FOREACH_SITE_HOST (h, site)
                 if (hosts >> (h - site->hosts) & 1)
                         fprintf(stderr, "%s %s%s", h == first ? "" : ",", h->address,
