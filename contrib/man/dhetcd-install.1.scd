@@ -87,7 +87,7 @@ setting overrides the caller's agent.
 
 Before and after its changes, every job runs "dh_monit status" on each of its hosts, as _DH_ADMIN_USER_; a backup and a rehearsal do not.
 It waits up to 150 seconds for a process that monit is starting. A process that ran before and does not now leads the account and the mail's
-subject, with its host and its command. That changes neither the job's state nor its exit status. Without *dh_monit* the answer is "unknown".
+subject, with its host and its command. That changes neither the job's state nor its exit status. Without *dh_monit*, or if that user is root, the answer is "unknown".
 Nodes of _cluster.cnf_ that are not hosts of the job are named as not checked.
 
 The installer may stop Deephaven until its last run has ended. When the addition of a *grow* has been rolled back, the job starts the processes that

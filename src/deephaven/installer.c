@@ -446,7 +446,7 @@ int installer_find(const char *dir, Installer *ret, char **reterr) {
 
         i.has_script = path_exists(i.script) > 0;
         if (i.has_script && access(i.script, X_OK) < 0)
-                return fail(reterr, -EINVAL, "%s is not executable; %s", i.script,
+                return fail(reterr, geteuid() == i.uid ? -EINVAL : -EACCES, "%s is not executable; %s", i.script,
                             advise("run", "sudo -u '#%u' chmod +x %s", (unsigned) i.uid, SHELL_QUOTED(i.script)));
 
         is_current = i.has_script && cluster_cnf_generated_check(i.cnf) > 0;

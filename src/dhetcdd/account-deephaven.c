@@ -24,9 +24,30 @@ char *job_describe_missing(const DeephavenNote *note) {
 }
 
 /* Without monit's word, an installer that has stopped short is reason enough to look. */
-static bool may_be_left_stopped(const JobView *view) {
-        return view->unfinished_installation && view->deephaven->n_missing == 0 &&
-               streq(view->deephaven->state, DEEPHAVEN_UNKNOWN);
+bool deephaven_may_be_left_stopped(const JobView *view) {
+        const DeephavenNote *note = view->deephaven;
+
+        if (!note || !view->unfinished_installation || note->n_missing > 0)
+                return false;
+        return note->n_unchecked > 0 || streq(note->state, DEEPHAVEN_UNKNOWN);
+}
+
+static int add_doubt(JobView *view) {
+        _cleanup_strv_ char **hosts = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        FOREACH_ITEM (host, view->deephaven, unchecked)
+                if (strv_append(&hosts, host->host ?: "?") < 0)
+                        return -ENOMEM;
+
+        list = hosts ? strv_join(hosts, ", ") : strdup("any node");
+        if (!list)
+                return -ENOMEM;
+
+        return job_view_add_line(view, "Deephaven",
+                                 "the installer may have stopped it on %s, where its state is unknown. There, "
+                                 "see: " DH_MONIT " summary",
+                                 list);
 }
 
 int account_add_missing(JobView *view) {
@@ -35,10 +56,8 @@ int account_add_missing(JobView *view) {
 
         if (!note)
                 return 0;
-        if (may_be_left_stopped(view))
-                return job_view_add_line(view, "Deephaven",
-                                         "the installer may have stopped it, and monit did not tell. On each node, "
-                                         "see: " DH_MONIT " summary");
+        if (deephaven_may_be_left_stopped(view))
+                return add_doubt(view);
 
         FOREACH_ITEM (process, note, missing)
                 RET_GATHER(r, job_view_add_line(view, process->unknown ? "May be down" : "Not running",
@@ -54,12 +73,13 @@ static int add_running(JobView *view) {
         const DeephavenNote *note = view->deephaven;
         bool one = note->running == 1;
 
-        if (note->n_missing > 0 || may_be_left_stopped(view))
+        if (note->n_missing > 0 || deephaven_may_be_left_stopped(view))
                 return 0;
         if (streq(note->state, DEEPHAVEN_UNKNOWN))
                 return job_view_add_line(view, "Deephaven", "whether its processes run is unknown without monit");
         if (note->running == 0)
-                return job_view_add_line(view, "Deephaven", "none of its processes ran on the job's hosts before");
+                return job_view_add_line(view, "Deephaven",
+                                         "monit listed none of its processes as running before the job");
 
         return job_view_add_line(view, "Deephaven", "its %s on the job's hosts %s as before (%u)",
                                  one ? "process" : "processes", one ? "runs" : "run", note->running);

@@ -8,6 +8,9 @@
 /* Returns a few words on the processes that are missing, for a headline; NULL if none is. `note` may be NULL. */
 char *job_describe_missing(const DeephavenNote *note);
 
+/* Returns whether the installation is unfinished, and the processes of some host are unknown. */
+bool deephaven_may_be_left_stopped(const JobView *view);
+
 /* Adds what has to lead the account: each process that ran before the job, and does not now. */
 int account_add_missing(JobView *view) _must_check_;
 

@@ -152,6 +152,8 @@ static int add_headline(JobView *view) {
         missing = job_describe_missing(view->deephaven);
         if (missing && view->headline)
                 view->headline = pool_format(&view->pool, "%s. %s", missing, view->headline);
+        if (state != JOB_SUCCEEDED && deephaven_may_be_left_stopped(view) && view->headline)
+                view->headline = pool_format(&view->pool, "%s. Deephaven may not be running", view->headline);
 
         view->consequence = states[state].consequence;
         return view->headline ? 0 : -ENOMEM;

@@ -26,6 +26,14 @@ int installer_run_note(const InstallerRun *run, char **reterr) {
         return installer_run_save(RECORD_PATH, run, reterr);
 }
 
+int installer_run_renew(const char *job, char **reterr) {
+        _cleanup_(installer_run_done) InstallerRun run = {};
+
+        if (installer_run_load(RECORD_PATH, &run, NULL) < 0 || !streq(run.job, job))
+                return 0;
+        return installer_run_note(&run, reterr);
+}
+
 int installer_run_forget(char **reterr) {
         int r;
 

@@ -234,7 +234,7 @@ static void leave_restarts(const Work *w, Site *s) {
                 tasks_add(&s->left, "restart",
                           format("These processes began before their client files changed. Restart them at your next "
                                  "maintenance, so that they see the new list of members: %s%s",
-                                 list, known ? "" : ". Monit could not tell of all others"),
+                                 list, known ? "" : ". This list may be incomplete"),
                           NULL);
         else if (!known)
                 tasks_add(&s->left, "restart",

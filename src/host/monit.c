@@ -19,6 +19,16 @@
 #define STOP_TIMEOUT (2 * USEC_PER_SEC) /* from SIGTERM to SIGKILL */
 #define GRACE (5 * USEC_PER_SEC)        /* how much longer than the unit's own timeouts dhetcd waits */
 
+static int check_monit_files(const AdminUser *admin, char **reterr) {
+        int r;
+
+        r = installer_check_path(DH_USERS_FILE, S_IFREG, admin->uid, admin->gid, reterr);
+        if (r < 0)
+                return r;
+
+        return installer_check_path(DH_MONIT, S_IFREG, admin->uid, admin->gid, reterr);
+}
+
 int monit_find_admin(const Call *c, AdminUser *ret, char **reterr) {
         _cleanup_free_ char *why = NULL;
         int r;
@@ -27,7 +37,11 @@ int monit_find_admin(const Call *c, AdminUser *ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = installer_check_path(DH_MONIT, S_IFREG, ret->uid, ret->gid, &why);
+        /* dh_monit runs without a sandbox, so no other account may decide what it runs, or as whom. */
+        if (ret->uid == 0)
+                return fail(reterr, -EPERM, "dh_monit is not run, because DH_ADMIN_USER is root");
+
+        r = check_monit_files(ret, &why);
         if (r < 0 && vendor_scripts_check(NULL) < 0)
                 return fail(reterr, r, "dh_monit is not run: %s", error_text(why, r));
         return 0;

@@ -23,6 +23,7 @@ typedef struct DeephavenFacts {
         const char *version; /* the path to which /usr/illumon/latest leads; NULL: it does not exist */
         const char *admin;   /* DH_ADMIN_USER, where the host has dh_monit */
         bool answered;       /* monit has listed its processes */
+        bool monit_down;     /* dh_monit has run to its end without reaching monit */
         const char *error;   /* why it has not; NULL also where the host has no dh_monit */
         DeephavenProcess *processes;
         size_t n_processes;

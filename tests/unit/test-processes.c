@@ -69,6 +69,20 @@ static void test_host_outside_is_named(void **state) {
         assert_non_null(strstr(text, "Not checked: the processes on q (not asked)"));
 }
 
+static void test_host_outside_after_unfinished_installation(void **state) {
+        const DeephavenFacts before[] = { HOST("a", RUNS("x")), { .host = "q", .silent = true, .outside = true } };
+        _cleanup_(job_view_done) JobView view = { .unfinished_installation = &(UnfinishedInstallation){} };
+        _cleanup_free_ char *text = NULL;
+        DeephavenNote note;
+
+        assert_int_equal(processes_compare(before, before, 2, &view.pool, &note), 0);
+        assert_false(note.outdated_known);
+        view.deephaven = &note;
+        assert_int_equal(account_add_missing(&view), 0);
+        text = job_view_account_text(&view);
+        assert_non_null(strstr(text, "Deephaven: the installer may have stopped it on q,"));
+}
+
 static void test_patience(void **state) {
         const DeephavenFacts before = HOST("a", RUNS("x"));
         const struct {
@@ -141,10 +155,15 @@ static void test_outdated(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_as_before), cmocka_unit_test(test_configuration_server_comes_first),
-                cmocka_unit_test(test_silence),   cmocka_unit_test(test_host_outside_is_named),
-                cmocka_unit_test(test_patience),  cmocka_unit_test(test_versions),
-                cmocka_unit_test(test_outdated),  cmocka_unit_test(test_stopped_configuration_server),
+                cmocka_unit_test(test_as_before),
+                cmocka_unit_test(test_configuration_server_comes_first),
+                cmocka_unit_test(test_silence),
+                cmocka_unit_test(test_host_outside_is_named),
+                cmocka_unit_test(test_patience),
+                cmocka_unit_test(test_versions),
+                cmocka_unit_test(test_outdated),
+                cmocka_unit_test(test_host_outside_after_unfinished_installation),
+                cmocka_unit_test(test_stopped_configuration_server),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

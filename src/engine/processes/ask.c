@@ -9,6 +9,8 @@
 #include "engine/notes.h"
 #include "inspect/gather.h"
 
+#define QUICK_FAILURE (2 * USEC_PER_SEC)
+
 typedef struct ProcessCall {
         ProcessHosts *hosts;
         size_t index;
@@ -90,8 +92,14 @@ static int call_wanted_hosts(ProcessHosts *hosts, void (*function)(void *call)) 
 static void ask_for_processes(void *item) {
         ProcessCall *call = item;
         const ProcessHost *host = call->hosts->items + call->index;
+        DeephavenFacts *facts = call->hosts->facts + call->index;
+        uint64_t began = now_boot();
 
-        call->result = inspect_deephaven_of(host->client, host->address, call->hosts->facts + call->index);
+        call->result = inspect_deephaven_of(host->client, host->address, facts);
+
+        /* A broken connection fails at once, while a lost host has cost a timeout already. */
+        if (call->result >= 0 && facts->silent && now_boot() < began + QUICK_FAILURE)
+                call->result = inspect_deephaven_of(host->client, host->address, facts);
 }
 
 int process_hosts_ask(ProcessHosts *hosts) {
@@ -143,6 +151,12 @@ int processes_note_before(Work *w, char *const *addresses, char *const *outside,
                 };
 
         return NOTE_LIST(w, engine_notes, deephaven_before, all, n, reterr);
+}
+
+bool job_has_lost_processes(const Work *w) {
+        const DeephavenNote *note = NOTES(w, job_notes).deephaven;
+
+        return note && note->n_missing > 0;
 }
 
 int processes_note_roster(Work *w, char **reterr) {

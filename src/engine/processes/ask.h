@@ -35,3 +35,6 @@ int processes_note_before(Work *w, char *const *addresses, char *const *outside,
 
 /* The same for this host, and for the hosts of the roster that have answered the examination. */
 int processes_note_roster(Work *w, char **reterr) _must_check_;
+
+/* Returns whether the job has ended without a process that ran before it. */
+bool job_has_lost_processes(const Work *w);

@@ -112,9 +112,8 @@ static int list_unchecked(const DeephavenFacts *before, Pool **pool, DeephavenNo
         return 0;
 }
 
-/* The job changes no client files outside its own hosts. */
-static void list_outdated(const DeephavenFacts *before, const DeephavenFacts *now, DeephavenNote *note) {
-        if (!before->outside && !now->answered)
+static void list_outdated(const DeephavenFacts *now, DeephavenNote *note) {
+        if (!now->answered)
                 note->outdated_known = false;
 
         FOREACH_ITEM (process, now, processes) {
@@ -171,7 +170,7 @@ int processes_compare(const DeephavenFacts *before, const DeephavenFacts *now, s
                 if (r < 0)
                         return r;
 
-                list_outdated(before + i, now + i, ret);
+                list_outdated(now + i, ret);
         }
 
         ret->state = find_state(before, n, ret);

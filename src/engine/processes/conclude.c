@@ -142,7 +142,7 @@ static int choose_to_start(Conclusion *c, size_t index, ProcessRank rank) {
         _cleanup_free_ char *list = NULL;
 
         host->wanted = false;
-        if (now->silent || (!now->answered && (host->start.all || !all_were_running(before))))
+        if (!now->answered && (!now->monit_down || host->start.all || !all_were_running(before)))
                 return 0;
 
         FOREACH_ITEM (process, before, processes) {

@@ -269,9 +269,12 @@ int work_check_revert(Work *w, bool force, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = processes_note_roster(w, reterr);
-        if (r < 0)
-                return r;
+        /* The processes that the job has left stopped stay in its account. */
+        if (!job_has_lost_processes(w)) {
+                r = processes_note_roster(w, reterr);
+                if (r < 0)
+                        return r;
+        }
 
         w->revert = REVERT_GOES; /* whoever takes the job over from here on rolls it back as well */
         return distribute_plan(w, reterr);

@@ -103,7 +103,8 @@ static int list_processes(const Call *c, DeephavenFacts *facts, char **reterr) {
                 if (r < 0)
                         return r;
         }
-        if (!facts->answered)
+        facts->monit_down = !facts->answered;
+        if (facts->monit_down)
                 return fail(reterr, -ENODATA, "monit does not answer");
 
         ask_kernel(facts);

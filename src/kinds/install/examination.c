@@ -251,13 +251,13 @@ static char *describe_version(const Installer *i) {
         _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL;
 
         if (!wanted || !cnf_host_is_valid(wanted))
-                return strdup("Whether it brings another version is unknown, since " CNF_FILE " has no DH_VERSION");
+                return strdup("Whether it brings another version is unknown, since " CNF_FILE
+                              " has no usable DH_VERSION");
         if (!installed || !cnf_host_is_valid(installed))
                 return format("It installs version %s; whether that is another version is unknown", wanted);
         if (streq(wanted, installed))
                 return format("It installs the present version again, %s", wanted);
-        return format("It brings another version, %s in place of %s, so Deephaven stays stopped if the job is rolled "
-                      "back",
+        return format("It brings another version, %s in place of %s, so the job starts no process after a rollback",
                       wanted, installed);
 }
 

@@ -114,6 +114,11 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
         return 0;
 }
 
+/* The window's end does not fail an installer that has run. The next step notices it, and rolls the job back. */
+static bool is_end_of_window(Work *w, int error) {
+        return error == -ECANCELED && !work_is_stopped(w);
+}
+
 /* Returns 1 if the installation is complete. */
 static int run_and_judge_script(Work *w, const Program *script, bool expects, ProgramEnd *end, char **reterr) {
         _cleanup_free_ char *failure = NULL;
@@ -133,7 +138,10 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
         if (end->status >= PROGRAM_NOT_EXECUTABLE && end->status != UINT8_MAX)
                 expects = false;
 
-        return installer_judge(w, script->installer, failure, expects, reterr);
+        r = installer_judge(w, script->installer, failure, expects, reterr);
+        if (is_end_of_window(w, r))
+                r = installer_judge(w, script->installer, failure, expects, reterr);
+        return r;
 }
 
 static int note_unfinished(const Work *w, char **reterr) {
@@ -211,7 +219,15 @@ static int run_all(Work *w, bool expects, char **reterr) {
 /* ---- the steps ---- */
 
 static int abandon(void *world, char **reterr) {
-        return program_stop_all(world, reterr);
+        Work *w = world;
+        int r;
+
+        r = program_stop_all(w, reterr);
+        if (r < 0)
+                return r;
+
+        (void) (installer_run_renew(w->job, NULL) < 0);
+        return 0;
 }
 
 static int install_check(void *world, char **reterr) {
@@ -256,6 +272,8 @@ static int await_cluster(Work *w) {
 
         r = work_retry(w, &retry, ask_cluster, NULL, &why);
         w->etcd = etcd_client_free(w->etcd); /* the installer may also have changed the root client */
+        if (is_end_of_window(w, r))
+                return 0;
         return r == -ECANCELED || r == -ESHUTDOWN ? r : 0;
 }
 

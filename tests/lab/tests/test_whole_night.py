@@ -265,6 +265,19 @@ class ProcessesAtNight(NightCase):
         self.assertEqual((job["state"], self.own_starts(), self.lab.installer_runs()), ("failed", [], 1))
         self.assertIn("shut down", job["text"])
 
+    def test_crash_after_the_cnf_is_installed(self):
+        """The installer has not started Deephaven yet."""
+        self.lab.exec("dh1", ["sed", "-i", "/^as_root install -m 0644/a sleep 2000", f"{DIR}/master_install.sh"])
+        job = self.said("grow", AT, "--no-block", address(2)).split()[0]
+        self.wait("the installer hangs", lambda: self.pids("^sleep 2000"), 300)
+        self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}")
+        self.assertIn("dhetcd install", self.ended()["unfinished_installation"]["finish"])
+        self.assertIn("installation-unfinished", self.finding_ids())
+
+        self.said("rollback", "--yes", job)
+        self.assertEqual([p["name"] for p in self.shown()["deephaven"]["missing"]], INFRA)
+        self.assertEqual(self.own_starts(), [])
+
     def test_end_of_the_window_is_no_cancel(self):
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
         job = self.ends("grow", AT, f"--until={clock(75)}", address(2), expect=ROLLED_BACK)
