@@ -2,7 +2,7 @@
 #pragma once
 
 /* The person whose ssh login "dhetcd setup" uses. Setup runs as that person, since sudo may log what is typed under it.
- * If it is started with sudo all the same, its ssh runs as the user who typed sudo, with that user's agent and ~/.ssh. */
+ * Under sudo, its ssh runs as the user who typed sudo, with that user's agent and ~/.ssh. */
 
 #include <stdbool.h>
 #include <sys/types.h>

@@ -43,8 +43,8 @@ typedef struct Site {
 void site_done(Site *site);
 SiteHost *site_find(Site *site, const char *address);
 
-/* Becomes root on this host. Finds the settings, the members, the nodes that an earlier setup has prepared, and those that were typed. Prints a
- * failure, and returns an exit code. */
+/* Becomes root on this host. Finds the settings, the members, the nodes that an earlier setup has prepared, and
+ * those that were typed. Prints a failure, and returns an exit code. */
 int site_gather(Site *site, char **typed);
 
 /* Puts the settings into the requests, once they have the hosts' addresses and ports. */
