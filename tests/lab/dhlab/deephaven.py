@@ -17,6 +17,10 @@ if typing.TYPE_CHECKING:
     from .lab import Lab
 
 DH_MONIT = "/usr/illumon/latest/bin/dh_monit"
+INSTALLER_DIR = "/opt/deephaven/installer"
+# master_install.sh can be held at these failpoints.
+INSTALLER_POINTS = ("master_install.first.begun", "master_install.first.stopped", "master_install.last.stopped",
+                    "master_install.last.started")
 PROGRAM = "/usr/illumon/latest/bin/dh_process"
 RECORD = "/var/log/dh-standin.log"
 RUN = "/run/deephaven"

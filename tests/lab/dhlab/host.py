@@ -45,6 +45,10 @@ class Host:
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=True, timeout=10,
                 env=ENVIRONMENT)
 
+    def booted(self) -> float:
+        """The time at which the host was last switched on."""
+        return (self.dir / "pid").stat().st_mtime
+
     def skip_exchange(self) -> None:
         """As on a host that has been up for long: the timer starts no exchange of histories in the middle of a test."""
         self.exec(["sh", "-c", "systemctl stop dhetcd-history; mkdir -p -m 711 /run/dhetcd; : >/run/dhetcd/in-line"])

@@ -87,13 +87,13 @@ def cluster_cnf(hosts, generated=False, version=VERSION):
     """cluster.cnf as an operator wrote it, and what the installer's jar adds to it."""
     text = ["# cluster.cnf of the lab", "DH_CLUSTER_NAME=lab", "DH_LOCAL_DIR=/opt/deephaven/installer",
             'DH_REMOTE_DIR="/opt/deephaven/installer"', f"DH_VERSION={version}"]
-    for h in hosts:
-        text += ["", f"#{'Infra' if h.number == 1 else f'Query{h.number - 1}'}",
-                 f'DH_NODE_{h.number}_NAME="{h.name}"',
-                 f"DH_NODE_{h.number}_ROLE_INFRA={'true' if h.number == 1 else 'false'}",
-                 f"DH_NODE_{h.number}_ROLE_ETCD=true",
-                 f"DH_NODE_{h.number}_ROLE_QUERY={'false' if h.number == 1 else 'true'}"]
+    for n, h in enumerate(hosts, 1):
+        text += ["", f"#{'Infra' if n == 1 else f'Query{n - 1}'}",
+                 f'DH_NODE_{n}_NAME="{h.name}"',
+                 f"DH_NODE_{n}_ROLE_INFRA={'true' if n == 1 else 'false'}",
+                 f"DH_NODE_{n}_ROLE_ETCD=true",
+                 f"DH_NODE_{n}_ROLE_QUERY={'false' if n == 1 else 'true'}"]
     if generated:
         text += ["", f"DH_NODE_COUNT={len(hosts)}"]
-        text += [f'DH_NODE_{h.number}_FQDN="{h.name}"' for h in hosts]
+        text += [f'DH_NODE_{n}_FQDN="{h.name}"' for n, h in enumerate(hosts, 1)]
     return "\n".join(text) + "\n"

@@ -19,7 +19,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parent.parent),
 # pylint: disable=wrong-import-position
 import vendor_steps as vendor  # noqa: E402
 from dhlab import CannotRun, Lab, LabError, cgroup, check, fingerprint, paths, provision, rootfs  # noqa: E402
-from dhlab import compile as compile_tree  # noqa: E402
+from dhlab import compile as compile_tree, deephaven, night  # noqa: E402
 from dhlab.run import wait_until  # noqa: E402
 
 COMMAND = str(paths.LAB / "lab")
@@ -411,6 +411,66 @@ class Life(unittest.TestCase):
         self.assertFalse((cgroup.mount() / cgroup.of(lab.name)).exists())
         with open("/proc/self/mounts", encoding="utf-8") as f:
             self.assertNotIn(str(lab.dir), f.read())
+
+
+class Processes(unittest.TestCase):
+    """monit, the stand-ins of Deephaven's processes, and the installer that stops them."""
+
+    seconds, independent = 25, True
+    FIRST = {"configuration_server", "authentication_server", "db_acl_write_server"}
+
+    def up(self, suffix, **switches):
+        lab = Lab(name(suffix), hosts=3, members=2, keys=30, dhetcd=False, switches={"monit": "unit", **switches})
+        return self.enterContext(lab)
+
+    @staticmethod
+    def install(lab, nodes):
+        lab.write("dh1", f"{deephaven.INSTALLER_DIR}/cluster.cnf", provision.cluster_cnf(lab.hosts[:nodes], True))
+        return lab.exec("dh1", [f"{deephaven.INSTALLER_DIR}/master_install.sh"], check=False, timeout=180)
+
+    def wait_logged(self, lab, host, process, words):
+        wait_until(words, lambda: words in lab.read(host, f"{deephaven.RUN}/{process}/log"), 60, host)
+        self.assertNotIn(process, lab.processes()[host])
+
+    def test_installer(self):
+        lab = self.up("installer")
+        before = lab.processes()
+        self.assertEqual({host: set(names) for host, names in before.items()},
+                         {"dh1": self.FIRST, "dh2": {"db_query_server"}, "dh3": set()})
+        self.assertEqual(self.install(lab, 2).returncode, 0)
+        self.assertEqual(lab.processes(), before)
+
+        lab.set_switch("dh1", installer="stops")
+        self.assertIn("setup_check", self.install(lab, 3).stderr)
+        self.assertEqual(lab.processes(), {"dh1": {}, "dh2": {}, "dh3": {}})
+        self.assertEqual(os.readlink(lab.host("dh2").path("/usr/illumon/latest")), provision.VERSION)
+
+        lab.set_switch("dh1", installer="upgrades")
+        self.assertEqual(self.install(lab, 2).returncode, 0)
+        self.assertEqual(set(lab.wait_processes()["dh1"]), self.FIRST)
+        self.assertEqual(os.readlink(lab.host("dh2").path("/usr/illumon/latest")), provision.NEXT_VERSION)
+        self.assertEqual(lab.installer_runs(), 3)
+        self.assertEqual({call.program for call in night.own_calls(lab)}, {"master_install"})
+
+    def test_what_a_process_needs(self):
+        lab = self.up("needs")
+        for host in ("dh1", "dh2"):
+            lab.dh_monit(host, "down", "--block")
+        lab.dh_monit("dh2", "start", "db_query_server")
+        self.wait_logged(lab, "dh2", "db_query_server", "the configuration server is unreachable")
+
+        password = lab.host("dh1").path("/etc/sysconfig/deephaven/etcd/client/acl-ro/password")
+        right = password.read_text()
+        password.write_text("wrong\n")
+        lab.break_script("dh1", "db_acl_write_server", "fail")
+        lab.exec("dh1", ["runuser", "-u", "irisadmin", "--", deephaven.DH_MONIT, "up"])
+        self.wait_logged(lab, "dh1", "authentication_server", "etcd does not answer")
+        self.wait_logged(lab, "dh1", "db_acl_write_server", "is broken for a test")
+
+        password.write_text(right)
+        lab.fix("dh1")
+        lab.wait_processes()
+        self.assertEqual(lab.read("dh1", f"{deephaven.RUN}/authentication_server/etcd"), "served\n")
 
 
 class Switches(unittest.TestCase):

@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The oracle for Deephaven's processes after a job that runs the installer. The crash matrix and the lives share it."""
+
+import json
+import re
+import typing
+
+from .deephaven import Call
+from .errors import LabError
+from .run import wait_until
+
+if typing.TYPE_CHECKING:
+    from .lab import Lab
+
+FIRST_LINES = 14  # of an account or a mail: what a reader sees without scrolling
+START_SECONDS = 45  # monit may need several cycles, and waits 8 s for each start that fails
+UNKNOWN = re.compile(r"unknown|not known", re.IGNORECASE)
+
+
+class Process(typing.NamedTuple):
+    host: str
+    name: str
+
+    def __str__(self) -> str:
+        return f"{self.name} on {self.host}"
+
+
+class Account(typing.NamedTuple):
+    """What dhetcd tells of a job."""
+    text: str
+    state: str | None  # of the processes; None if the job has not asked
+    missing: dict[Process, str]  # with the command that starts each
+    started: set[Process]
+
+
+def running(lab: "Lab") -> set[Process]:
+    return {Process(host, name) for host, names in lab.processes().items() for name in names}
+
+
+def listed(processes: typing.Iterable[Process]) -> str:
+    return ", ".join(map(str, sorted(processes))) or "none"
+
+
+def own_calls(lab: "Lab") -> list[Call]:
+    """The installer's runs and the calls of dh_monit, without those that the installer has made itself."""
+    return [call for call in lab.calls() if (call.unit, call.arguments[1:]) != ("ssh.service", ("all",))]
+
+
+def describe(call: Call) -> str:
+    return f"{' '.join((call.program, *call.arguments))} on {call.host}, by {call.unit}"
+
+
+def read_account(lab: "Lab", host: str, job: str) -> Account:
+    told = json.loads(lab.exec(host, ["dhetcd", "show", "--json=short", job]).stdout).get("deephaven") or {}
+
+    def process(row: dict) -> Process:
+        return Process(lab.host(row["host"]).name, row["name"])
+
+    return Account(lab.exec(host, ["dhetcd", "show", job]).stdout, told.get("state"),
+                   {process(row): row["command"] for row in told.get("missing", [])},
+                   {process(row) for row in told.get("started", [])})
+
+
+def lines_about(lab: "Lab", text: str, host: str) -> list[str]:
+    """Those of the first lines that name the host."""
+    names = re.compile(rf"\b({host}|{re.escape(lab.host(host).address)})\b")
+    return [line for line in text.splitlines()[:FIRST_LINES] if names.search(line)]
+
+
+def check_first_lines(lab: "Lab", account: Account, text: str, what: str) -> None:
+    """`text` is the account, or the body of its mail."""
+    first = "\n".join(text.splitlines()[:FIRST_LINES])
+    if not account.missing:
+        if "Not running" in text:
+            raise LabError(f"{what} warns although no process is missing: {first}")
+        return
+
+    if not text.startswith("Deephaven") or "Not running" not in first:
+        raise LabError(f"{what} does not begin with the missing processes: {first}")
+    for process, command in account.missing.items():
+        if not any(process.name in line for line in lines_about(lab, text, process.host)):
+            raise LabError(f"the first lines of {what} do not name {process}: {first}")
+        if command not in " ".join(first.split()):
+            raise LabError(f"the first lines of {what} lack the command '{command}': {first}")
+
+
+def check_mail(lab: "Lab", account: Account, mail: str) -> None:
+    header, _, body = mail.partition("\n\n")
+    subject = re.search(r"^Subject: \S+: (.*)", header, re.MULTILINE)[1]
+    if account.missing and not subject.startswith("Deephaven"):
+        raise LabError(f"the mail's subject does not begin with the missing processes: {subject}")
+    if account.state == "as-before" and subject.startswith("Deephaven"):
+        raise LabError(f"the mail's subject warns although no process is missing: {subject}")
+    check_first_lines(lab, account, body, "the mail")
+
+
+def check(lab: "Lab", account: Account, before: set[Process], away: typing.Collection[str] = ()) -> None:
+    """Each process that ran before the job runs, or the account's first lines name it. The hosts in `away` may have
+    been unreachable when the job asked; of those it is enough to say that their state is unknown."""
+    check_first_lines(lab, account, account.text, "the account")
+    if (account.state == "stopped") != bool(account.missing):
+        raise LabError(f"the processes are called '{account.state}', and missing are: {listed(account.missing)}")
+    if re.search(r"^\W*(\d+\W+)?install\s.*\bundone\b|\bundone\W+install\s", account.text, re.MULTILINE):
+        raise LabError(f"the installer's run is shown as undone: {account.text}")
+
+    excused = {host for host in away if account.state != "as-before"
+               and any(UNKNOWN.search(line) for line in lines_about(lab, account.text, host))}
+
+    def is_told() -> bool:
+        untold = {process for process in before - running(lab) - account.missing.keys()
+                  if process.host not in excused and lab.host(process.host).init_pid()}
+        if untold:
+            first = "\n".join(account.text.splitlines()[:FIRST_LINES])
+            raise LabError(f"{listed(untold)}; the account has '{account.state}', and begins: {first}")
+        return True
+
+    wait_until("each process that ran before runs, or the account says so", is_told, START_SECONDS, every=0.3)
+
+
+def check_good(account: Account) -> None:
+    """The account of a night after which every process runs."""
+    if account.state != "as-before" or account.text.startswith("Deephaven"):
+        raise LabError(f"a good night has a warning, and '{account.state}' for the processes: {account.text}")
