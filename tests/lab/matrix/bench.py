@@ -16,10 +16,10 @@ OPTIONS = ["-Dfailpoints=true"]
 class Site(Lab):
     """All hosts are members but the last ones, which a job adds."""
 
-    def __init__(self, name, roles, hosts, ca="same", adds=1):
+    def __init__(self, name, roles, hosts, ca="same", adds=1, **switches):
         self.roles = roles
         super().__init__(name=name, hosts=hosts, members=hosts - adds, keys=300, replace=True, meson_options=OPTIONS,
-                         switches={"ca": ca}, thrifty=True)
+                         switches={"ca": ca, **switches}, thrifty=True)
         self.added = self.hosts[hosts - adds:]
 
     def picture(self):
@@ -75,7 +75,7 @@ class Bench:
         self.before = self.lab.picture()
         try:
             self.undisturbed = self.lab.commit()
-        except oracle.Broken:
+        except (oracle.Broken, LabError):
             self.keep_logs("undisturbed", shape)
             raise
         if self.undisturbed:

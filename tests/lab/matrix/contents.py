@@ -4,11 +4,18 @@
 import hashlib
 import io
 import tarfile
+import typing
 
 PACKAGE = "/etc/sysconfig/deephaven/etcd/dh_etcd_config.tgz"
 # Whose content the generator makes anew each time: the new member's certificates, and with a new CA what trusts it.
 CERTIFICATES = {"peer.crt", "peer.key", "server.crt", "server.key"}
 AUTHORITIES = {"ca.crt", "ca.key", "cacert"}
+
+
+class Succeeded(typing.NamedTuple):
+    """What of the files each commit leaves alike, and how long it takes."""
+    files: dict
+    seconds: float
 
 
 def layout(lab, states):

@@ -3,22 +3,15 @@
 "KIND:" before a point tells whose it is; without it, it is an addition's."""
 
 import time
-import typing
 import zlib
 
 from . import contents, daemon, faults, jobs, leaving, maintaining, oracle, points, rehearsal, repair, rescue, restore, stuck
-from . import returned
+from . import growing, returned
 from .bench import Site
 from .nightly import Nightly
 from .unit import Unit
 
 BY_UNIT = 3  # of so many cases one is asked for as dhetcd-add@ADDRESS
-
-
-class Succeeded(typing.NamedTuple):
-    """What of the files each commit leaves alike, and how long it takes."""
-    files: dict
-    seconds: float
 
 
 class Adding(Site):
@@ -28,7 +21,7 @@ class Adding(Site):
         jobs.wait_end(self, job, host)
         seconds, state = time.monotonic() - began, oracle.job_of(self, job, host)["state"]
         oracle.need(state == "succeeded", f"an addition that nothing disturbs is {state}: see the journals")
-        return Succeeded(contents.layout(self, oracle.states(self)), seconds)
+        return contents.Succeeded(contents.layout(self, oracle.states(self)), seconds)
 
 
 class Addition:
@@ -146,11 +139,12 @@ KINDS = {"": Addition(), "pair": Pair(), "taken": Taken(), "daemon": daemon.Daem
          "stuck": stuck.Stuck(), "repair": repair.Repair(),
          "remove": leaving.Removal(), "replace": leaving.Replacement(), "replace-dead": leaving.DeadReplacement(),
          "defrag": maintaining.Defrag(), "renew": maintaining.Renew(), "renew-expired": maintaining.RenewExpired(),
-         "returned": returned.Returned(), "rehearse": rehearsal.Rehearsal(), "nightly": Nightly()}
+         "returned": returned.Returned(), "rehearse": rehearsal.Rehearsal(), "nightly": Nightly(),
+         "grow": growing.Grow(), "grow-installer": growing.DuringInstaller()}
 OTHERS = ("rescue", "rescue-snapshot", "restore", "returned",
           "stuck", "repair", "remove", "replace", "replace-dead", "rehearse", "nightly",
-          "defrag", "renew", "renew-expired")  # with labs of their own
-FAULTS = (*faults.FAULTS, *(f for f in daemon.Daemon.faults if f not in faults.FAULTS))
+          "defrag", "renew", "renew-expired", "grow", "grow-installer")  # with labs of their own
+FAULTS = tuple(dict.fromkeys((*faults.FAULTS, *daemon.Daemon.faults, *growing.DuringInstaller.faults)))
 SHAPES = {name: make for kind in KINDS.values() for name, make in kind.shapes.items()}
 
 

@@ -12,10 +12,11 @@ from dhlab.run import wait_until
 from . import contents, faults, leftovers, records
 
 ENDED = {"succeeded": 0, "refused": 1, "canceled": 1, "rolled-back": 10}  # the only ends, and their exit codes
+FAILED = 1  # an end only where the installer has run
 STUCK = 11  # no end; only where the quorum is lost
 EVENT = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a"
 JOB_EVENTS = {"succeeded": EVENT + "04", "rolled-back": EVENT + "05", "refused": EVENT + "03", "stuck": EVENT + "06",
-              "canceled": EVENT + "07"}
+              "canceled": EVENT + "07", "failed": EVENT + "36"}
 KEYS = "/schema/"
 OUR_KEYS = "dhetcd/"
 ETCD_PORTS = {2379, 2380}
@@ -86,11 +87,11 @@ def job_of(lab, job, host=None):
 
 
 # -- how it ended -------------------------------------------------------------------------------
-def check_end(lab, job, revert, may_be_retold=False):
+def check_end(lab, job, revert, may_be_retold=False, may_fail=False):
     """A closed set of ends, the same in the log, the job, the journal, the bus and the exit code, and each only once.
     A job that is rolled back has ended before, as succeeded, but for one that another host took over before that."""
     state = job_of(lab, job)["state"]
-    need(state in ENDED, f"the job is {state}: {job_of(lab, job).get('text')}")
+    need(state in ENDED or may_fail and state == "failed", f"the job is {state}: {job_of(lab, job).get('text')}")
     of_job = log(lab, job)
     ends = [r["state"] for r in of_job if r["type"] == "end"]
     types = {r["type"] for r in of_job}
@@ -115,7 +116,7 @@ def check_end(lab, job, revert, may_be_retold=False):
 def check_told(lab, job, state):
     """What the operator is told now agrees with the disk."""
     done = lab.exec(lab.roles.job, ["dhetcd", "watch", "--quiet", job], check=False)
-    need(done.returncode == ENDED[state], f"it is {state}, and \"dhetcd watch\" exits with {done.returncode}")
+    need(done.returncode == ENDED.get(state, FAILED), f"it is {state}, and \"dhetcd watch\" exits with {done.returncode}")
     shown = json.loads(lab.exec(lab.roles.job, ["dhetcd", "show", "--json=short", job]).stdout)["state"]
     need(shown == state, f"it is {state}, and \"dhetcd show\" says {shown}")
 
