@@ -19,7 +19,9 @@ LIFE = "same-ca; backup dh1 boots; off dh2 dh3; timer; restore dh1 at=run.x.appl
 class Lives(unittest.TestCase):
     def test_events(self):
         self.assertEqual(events.to_text(events.parse(LIFE)), LIFE)
-        for text in ("dance dh1", "add dh1", "off dh9", "backup dh1 cut=x", "clone dh1", "night"):
+        nights = "upgrade; grow dh1 dh4 fails boots; grow dh1 dh4 at=master_install.first.stopped cancels"
+        self.assertEqual(events.to_text(events.parse(nights)), nights)
+        for text in ("dance dh1", "add dh1", "off dh9", "backup dh1 cut=x", "clone dh1", "night", "add dh1 dh4 fails"):
             self.assertRaises(ValueError, events.parse, text)
 
     def test_shorten(self):

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Draws the next events from the seed and from the state of the lab, so that most of them are possible."""
 
+import dataclasses
 import random
 import typing
 
+from dhlab.deephaven import INSTALLER_POINTS
 from dhlab.odd import STATES, NotPossible
 
 from .events import HOSTS, Event
@@ -16,14 +18,17 @@ WEIGHTS = {"add": 6, "remove": 2, "replace": 2, "rollback": 4, "rehearse": 1, "b
 # These need a healthy cluster. "rebuild" is a dead member that is removed by a job, and comes back by hand.
 WEIGHTS_BY_HAND = {"hand-add": 5, "hand-remove": 3, "hand-backup": 1, "hand-restore": 2, "token-restore": 2,
                    "clone": 4, "image": 3, "revert": 8, "patch": 3, "forget": 2, "purge": 1, "rebuild": 3}
+WEIGHTS_OF_NIGHTS = {"add": 1, "grow": 10}
 INTERRUPTED = 0.3  # of the jobs
+UPGRADES = 0.25  # of the lives with nights
 DRAWS_PER_EVENT = 100  # most draws may be impossible, or all
 EXTRA_TRIES = 3  # for the restore that a life still lacks at its end
 
 
 class Draw:
-    def __init__(self, world: World, seed: int) -> None:
+    def __init__(self, world: World, seed: int, has_nights: bool = False) -> None:
         self.world, self.random = world, random.Random(seed)
+        self.has_nights = has_nights
         self.members: list[str] = []  # of the cluster that the next event is for
         self.points = world.lab.exec("dh1", ["/usr/libexec/dhetcd/dhetcd-worker", "failpoints"]).stdout.split()
 
@@ -32,12 +37,16 @@ class Draw:
         due = dict(zip(self.random.sample(range(length), 2), ("off", self.random.choice(("restore", "rescue")))))
         if self.random.random() < 0.6:
             yield Event("same-ca")
+        if self.has_nights:
+            due.setdefault(self.random.randrange(2), "grow")
+            if self.random.random() < UPGRADES:
+                yield Event("upgrade")
 
         count = 0
         for _ in range(DRAWS_PER_EVENT * length):
             if count >= length:
                 break
-            weights = WEIGHTS | WEIGHTS_BY_HAND
+            weights = WEIGHTS | WEIGHTS_BY_HAND | (WEIGHTS_OF_NIGHTS if self.has_nights else {})
             verb = self.random.choices(list(weights), list(weights.values()))[0]
             if due and min(due) <= count:
                 verb = due.pop(min(due))
@@ -87,9 +96,13 @@ class Draw:
             yield Event("timer")
         elif verb in ("restore", "rescue"):
             yield from self.bad_day(verb, choice(present), present, helped)
+        elif verb == "grow":
+            new = [name for name in on if name not in (*self.members, *copies)]
+            if new:
+                yield from self.night(choice(present), choice(new))
         elif verb in ("rollback", "verify-backup"):
-            kind = "add" if verb == "rollback" else "backup"
-            able = [name for name in on if name not in copies and world.newest(world.lab.host(name), kind)]
+            kinds = ("add", "grow") if verb == "rollback" else ("backup",)
+            able = [name for name in on if name not in copies and world.newest(world.lab.host(name), *kinds)]
             if able:
                 yield from self.job(verb, choice(able))
         else:
@@ -176,7 +189,25 @@ class Draw:
         on = [host.name for host in self.world.on()]
         cut = self.random.choice(["", hosts[0], hosts[0], self.random.choice(on)])
         yield Event(verb, hosts, self.random.choice(points + near_decision * 4), cut, boots=boots)
+        yield from self.look_elsewhere(hosts[0])
 
+    def night(self, host: str, new: str) -> typing.Iterator[Event]:
+        """Most nights go wrong, and half of the interrupted ones while the installer runs."""
+        event = Event("grow", (host, new), boots=self.random.random() < 0.5)
+        way = self.random.choice(("well", "fails", "interrupted", "interrupted"))
+        if way != "interrupted":
+            yield dataclasses.replace(event, fails=way == "fails")
+            return
+
+        points = [point.removeprefix("grow:") for point in self.points
+                  if point.startswith(("grow:run.", "grow:forward."))]
+        cut = self.random.choice(["", "", host, host, self.random.choice([one.name for one in self.world.on()])])
+        yield dataclasses.replace(event, at=self.random.choice(self.random.choice((points, INSTALLER_POINTS))), cut=cut,
+                                  cancels=not cut and self.random.random() < 0.5)
+        yield from self.look_elsewhere(host)
+
+    def look_elsewhere(self, job_host: str) -> typing.Iterator[Event]:
+        """If the job's host is off, the doctor of another host may advise a takeover."""
         left = [host.name for host in self.world.with_clients() if host.name not in self.world.expected.copies()]
-        if hosts[0] not in left and left and self.random.random() < 0.6:
+        if job_host not in left and left and self.random.random() < 0.6:
             yield Event("doctor", (self.random.choice(left),))

@@ -16,6 +16,9 @@ from .draw import Draw
 from .events import HOSTS, Event, to_text
 from .world import World
 
+NIGHTS = 3  # One of so many seeds draws a life with the installer.
+NIGHT_SWITCHES = {"monit": "unit", "installer": "stops"}
+
 
 @dataclasses.dataclass
 class Life:
@@ -29,13 +32,19 @@ class Life:
     processor_seconds: float = 0
 
     @property
+    def has_nights(self) -> bool:
+        """Only these lives run the installer, and have monit."""
+        return any(event.verb == "grow" for event in self.events) if self.seed is None else self.seed % NIGHTS == 0
+
+    @property
     def symptom(self) -> str:
         """The fault without its details."""
         return "".join(c for c in self.fault.partition(":")[0] if not c.isdigit())
 
 
-def new_lab(name: str) -> Lab:
+def new_lab(name: str, has_nights: bool = False) -> Lab:
     return Lab(name=name, hosts=len(HOSTS), members=3, keys=30, replace=True, thrifty=True,
+               switches=NIGHT_SWITCHES if has_nights else {},
                meson_options=["-Dfailpoints=true"])
 
 
@@ -45,7 +54,7 @@ def live_in(lab: Lab, life: Life, log: typing.Callable[[str], None]) -> None:
     is_over = False
     try:
         world.rest()
-        events = life.events if life.seed is None else Draw(world, life.seed).life(life.length)
+        events = life.events if life.seed is None else Draw(world, life.seed, life.has_nights).life(life.length)
         life.events = []
         for event in events:
             life.events.append(event)
@@ -78,7 +87,7 @@ def processor_seconds(lab: Lab) -> float:
 
 
 def live(life: Life, logs: pathlib.Path, verbose: bool, keep: bool) -> Life:
-    began, used, lab = time.monotonic(), sum(os.times()[:4]), new_lab(life.name)
+    began, used, lab = time.monotonic(), sum(os.times()[:4]), new_lab(life.name, life.has_nights)
     with open(logs / f"{life.name}.log", "w", buffering=1, encoding="utf-8") as file:
         def log(line: str) -> None:
             print(time.strftime("%T"), line, file=file)

@@ -15,6 +15,7 @@ from dhlab.run import wait_until
 from .events import BY_HAND, COMMANDS, Event
 from .expectation import Seat, Work
 from .hands import Hands
+from .nights import Nights
 from .watch import Watch
 from .writes import Writes
 
@@ -32,10 +33,13 @@ RetryBudgetSec=10
 """
 JOB_SECONDS = 600
 ELECTION_SECONDS = 8
+CHANGE_MEMBERS = ("add", "grow", "remove", "replace", "rescue")
 # These verbs start no job. A job that they wait for or recover is expected already.
-WITHOUT_JOB = ("doctor", "show", "watch", "recover", "list", "cluster", "history", "plan")
-# No life runs the installer, or sets up nightly backups and notifications.
-IGNORED_FINDINGS = ("cnf-stale", "backup-unverified", "backup-not-copied", "notification-unset")
+WITHOUT_JOB = ("doctor", "show", "watch", "recover", "list", "cluster", "history", "plan", "cnf")
+# No life runs the installer after each change, or sets up nightly backups and notifications. A process may be unable to
+# start for good, on a host that was wiped or without the configuration server's host.
+IGNORED_FINDINGS = ("cnf-stale", "backup-unverified", "backup-not-copied", "notification-unset", "deephaven-down")
+NODE_SCRIPT = "enable_dh_etcd_systemd"
 
 
 class World(Operator):
@@ -53,6 +57,7 @@ class World(Operator):
         self.watch = Watch(lab)
         self.expected = self.watch.expected
         self.hands = Hands(lab, self.watch, lambda *names: self.switch_on([lab.host(name) for name in names]))
+        self.nights = Nights(lab, log)
         self.power_cuts = 0
 
     # -- what is so -------------------------------------------------------------------------
@@ -71,12 +76,20 @@ class World(Operator):
             self.records |= {(host.name, job["job"]): job for job in found}
         return sorted(found, key=lambda job: job["queued_usec"])
 
-    def newest(self, host: Host, kind: str) -> str | None:
-        found = [job["job"] for job in self.jobs(host) if job["kind"] == kind and job["state"] == "succeeded"]
+    def newest(self, host: Host, *kinds: str) -> str | None:
+        found = [job["job"] for job in self.jobs(host) if job["kind"] in kinds and job["state"] == "succeeded"]
         return found[-1] if found else None
 
     def is_busy(self, host: Host) -> bool:
         return any(job["state"] in ("queued", "running") for job in self.jobs(host))
+
+    def check(self) -> None:
+        """Raises LabError if the hosts, or the account of a night that has ended, are not as expected."""
+        self.watch.check()
+        self.nights.check_calls()
+        for host in self.on() if self.nights.permits else ():
+            for job in self.jobs(host) if host.name not in self.hands.purged else ():
+                self.nights.check_job(host.name, job)
 
     # -- the operator -----------------------------------------------------------------------
     def type(self, host: str, command: str) -> Answer:
@@ -87,7 +100,10 @@ class World(Operator):
         if verb and verb != "rollback":  # that is refused if a host has changed since the job
             self.hands.mend_clients(name)
 
+        is_permitted = self.nights.permit(command)
         answer = super().type(host, command)
+        if is_permitted and "--no-block" not in command:
+            self.nights.end_permit()
         if "auth-off " in answer.text:  # no event switches it off, and the writer cannot log in to such a cluster
             raise LabError(f"a cluster without passwords serves: {answer.text}", host)
         self.jobs(answer.host)
@@ -101,7 +117,7 @@ class World(Operator):
             return answer
 
         sizes = {cluster: len(cluster.members) for cluster in self.expected.sides()}
-        self.watch.check()
+        self.check()
         self.watch.check_findings(answer)
         for cluster, size in sizes.items():
             if "member remove" in command and len(cluster.members) < size:
@@ -118,8 +134,8 @@ class World(Operator):
 
         nodes = [self.lab.host(address).name for address in ADDRESS.findall(answer.command)]
         work = Work(answer.command, set(nodes), changes=verb != "backup", founds=verb in ("restore", "rescue"),
-                    has_succeeded=answer.state == "succeeded" and verb in ("add", "remove", "replace", "rescue"))
-        if verb in ("add", "replace"):
+                    has_succeeded=answer.state == "succeeded" and verb in CHANGE_MEMBERS)
+        if verb in ("add", "grow", "replace"):
             work.joins = set(nodes[verb == "replace":])
         if verb in ("remove", "replace"):
             work.leaves = set(nodes[:1])
@@ -167,7 +183,7 @@ class World(Operator):
         if hosts:
             self.hurry_arp()
             self.wait_recovered(hosts)
-            self.watch.check()
+            self.check()
             self.hands.retire_returned()
 
     # -- waiting ----------------------------------------------------------------------------
@@ -194,7 +210,7 @@ class World(Operator):
             self.log(f"not possible: {e.what}")
         if event.verb != "on":
             self.rest()
-        self.watch.check()
+        self.check()
 
     def perform(self, event: Event, hosts: list[Host]) -> None:
         running = [host for host in hosts if host.init_pid()]
@@ -207,6 +223,8 @@ class World(Operator):
                 self.cut_power(host)
         elif event.verb == "same-ca":
             self.lab.set_switch(None, ca="same")
+        elif event.verb == "upgrade":
+            self.lab.set_switch(None, installer="upgrades")
         elif event.verb == "timer":
             self.fire_timers()
         elif event.verb == "install":
@@ -266,8 +284,8 @@ class World(Operator):
         self.install(host.name)
         self.hands.mend_clients(host.name)
         self.fire_timers()
-        self.watch.check()
-        is_healthy = self.is_healthy(host.name)
+        self.check()
+        is_healthy = self.is_healthy(host.name) and self.nights.is_quiet()
         failed = by_hand.fire_nightly_timers(self.lab, host.name)
         self.jobs(host)
         self.expected.begin(host.name, Work("the nightly backup", set(), changes=False))
@@ -291,7 +309,7 @@ class World(Operator):
             host.exec(["systemctl", "restart", "dhetcdd"])
 
     def command(self, event: Event, host: Host, others: list[Host]) -> None:
-        jobs = {"backup": self.newest(host, "backup"), "addition": self.newest(host, "add")}
+        jobs = {"backup": self.newest(host, "backup"), "addition": self.newest(host, "add", "grow")}
         if any(f"{{{name}}}" in COMMANDS[event.verb] and not job for name, job in jobs.items()):
             raise odd.NotPossible(f"{host.name} has no such job")
         copies = self.expected.copies()
@@ -301,8 +319,11 @@ class World(Operator):
         command = "dhetcd " + COMMANDS[event.verb].format(*(other.address for other in others), **jobs)
         if event.at and event.verb == "restore" and not event.boots:
             command += " --others-are-off"  # a refused job would not reach its failpoint
+        if event.verb == "grow":
+            self.grow(event, host, command)
+            return
         if event.at:
-            self.interrupt(event, host, command)
+            self.follow(self.interrupt(event, host, command))
             return
 
         must_work = host.name in copies and event.verb in ("backup", "defrag") and self.is_healthy(host.name)
@@ -311,25 +332,53 @@ class World(Operator):
             raise LabError(f"a job fails on a clone: {answer.text}", host.name)
         self.follow(answer)
 
-    def interrupt(self, event: Event, host: Host, command: str) -> None:
+    def grow(self, event: Event, host: Host, command: str) -> None:
+        """The installer compares cluster.cnf with its own host's config.yaml, so it runs on a member."""
+        seat, new = self.expected.seat(host.name), self.lab.host(event.hosts[1])
+        if not seat or not seat.is_listed or event.fails and not new.init_pid():
+            raise odd.NotPossible(f"{host.name} is not a member, or {new.name} is off")
+        self.nights.write_cnf(host.name, seat.cluster.members)
+        if event.fails:
+            self.lab.break_script(new.name, NODE_SCRIPT, "fail")
+        answer = self.interrupt(event, host, command) if event.at else self.type(host.name, command)
+        if event.fails:
+            self.lab.fix(new.name, NODE_SCRIPT)
+        self.follow(answer)
+
+    def interrupt(self, event: Event, host: Host, command: str) -> Answer:
         reached = host.path(FAILPOINTS + ".reached")
         self.install(*self.hands.purged)
         self.disarm(host)
-        host.write(FAILPOINTS, f"{event.at} {'wait' if event.cut else 'kill'}\n", 0o600)
+        host.write(FAILPOINTS, f"{event.at} {'wait' if event.cut or event.verb == 'grow' else 'kill'}\n", 0o600)
         answer = self.type(host.name, command + " --no-block")
         wait_until("the job is at its failpoint, or has ended", lambda: reached.exists() or not self.is_busy(host),
                    JOB_SECONDS, host.name, every=0.3)
         if reached.exists():
-            self.cut_power(self.lab.host(event.cut))
+            self.strike(event, host, answer.json["job"])
         self.disarm(host)
 
         if answer.code == 0 and host.init_pid():
             answer = self.type(host.name, f"dhetcd watch {answer.json['job']}")
         else:
-            self.watch.check()
+            self.check()
         if answer.state in (None, "refused"):
             answer.command = command
-        self.follow(answer)
+        self.nights.end_permit()
+        return answer
+
+    def strike(self, event: Event, host: Host, job: str) -> None:
+        """The job waits at its failpoint. A night may start nothing once its first worker has ended."""
+        if event.cut:
+            self.cut_power(self.lab.host(event.cut))
+            if event.cut != host.name:
+                return
+        elif not event.cancels:
+            host.exec(["pkill", "-KILL", "-x", "dhetcd-worker"])
+        elif host.exec(["dhetcd", "cancel", job], check=False).returncode == 0:
+            time.sleep(1)  # systemd delivers the signal after the command has returned.
+        else:
+            return
+        self.nights.end_permit()
 
     @staticmethod
     def disarm(host: Host) -> None:
@@ -342,10 +391,10 @@ class World(Operator):
         self.switch_on(self.off())
         self.install(*self.hands.purged)
         self.fire_timers()
-        self.watch.check()
+        self.check()
         self.given_up = dict.fromkeys(self.hands.retire_left_out(), time.time()) | self.given_up
         self.follow_doctors()
-        self.watch.check()
+        self.check()
         for name in self.expected.copies():
             self.hands.wipe(name)
         for host in self.lab.hosts:

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The jobs of a life that run the installer: what ran before each one, and when anything may be started."""
+
+import dataclasses
+import math
+import time
+import typing
+
+from dhlab import Lab, LabError, deephaven, night, provision
+from dhlab.operator import verb_of
+
+UNFINISHED = ("queued", "running", "stuck")
+
+
+@dataclasses.dataclass
+class Permit:
+    """A typed command that may run the installer or dh_monit, until it has ended or was interrupted."""
+    before: set[night.Process]
+    began: float
+    ended: float = math.inf
+
+
+class Nights:
+    def __init__(self, lab: Lab, log: typing.Callable[[str], None]) -> None:
+        self.lab, self.log = lab, log
+        self.permits: list[Permit] = []
+        self.judged: set[str] = set()
+
+    def write_cnf(self, host: str, members: set[str]) -> None:
+        """The installer's folder is kept up to date by a person."""
+        hosts = [self.lab.host(name) for name in sorted(members)]
+        self.lab.write(host, f"{deephaven.INSTALLER_DIR}/cluster.cnf", provision.cluster_cnf(hosts, generated=True))
+
+    def permit(self, command: str) -> bool:
+        """Is called before a command is typed. Returns whether end_permit() must follow."""
+        if verb_of(command) not in ("grow", "install") and "dh_monit" not in command:
+            return False
+        self.permits.append(Permit(night.running(self.lab), time.time()))
+        return True
+
+    def end_permit(self) -> None:
+        for permit in self.permits:
+            permit.ended = min(permit.ended, time.time())
+
+    def check_calls(self) -> None:
+        for call in night.own_calls(self.lab):
+            if not any(permit.began <= call.time <= permit.ended for permit in self.permits):
+                raise LabError(f"something was started outside the first worker of a night: {night.describe(call)}",
+                               call.host)
+
+    def check_job(self, host: str, job: dict) -> None:
+        """Judges a night once, on the first host that has its end."""
+        if job["kind"] != "grow" or job["state"] in UNFINISHED or job["job"] in self.judged:
+            return
+        self.judged.add(job["job"])
+        permit = [one for one in self.permits if one.began <= job["queued_usec"] / 1e6][-1]
+        away = [one.name for one in self.lab.hosts if not one.init_pid() or one.booted() > permit.began]
+        account = night.read_account(self.lab, host, job["job"])
+        night.check(self.lab, account, permit.before, away)
+        if job["state"] == "succeeded" and not away and not account.missing.keys() - night.running(self.lab):
+            night.check_good(account)
+        self.log(f"the night is {job['state']}; not running: {night.listed(permit.before - night.running(self.lab))}; "
+                 f"started by the job: {night.listed(account.started)}")
+
+    def is_quiet(self) -> bool:
+        """Whether the doctor has nothing to find about the processes or the installation."""
+        if self.permits or self.lab.missing_processes():
+            return False
+        return all(deephaven.all_ok(self.lab, host) for host in self.lab.hosts if host.init_pid())
