@@ -26,8 +26,8 @@ class NightOracle(unittest.TestCase):
         self.enterContext(mock.patch.object(night, "running", return_value={SERVER}))
         self.enterContext(mock.patch.object(Host, "init_pid", return_value=1))
 
-    def check(self, text, state, missing=(), away=()):
-        account = night.Account(text, state, dict.fromkeys(missing, COMMAND), set())
+    def check(self, text, state, missing=(), away=(), unknown=()):
+        account = night.Account(text, state, dict.fromkeys(missing, COMMAND), set(), frozenset(unknown))
         night.check(self.lab, account, {SERVER, QUERY}, away)
         return account
 
@@ -36,9 +36,9 @@ class NightOracle(unittest.TestCase):
             self.assertRaisesRegex(LabError, "db_query_server on dh2", self.check, QUIET, state, away=["dh2"])
 
     def test_unknown_needs_a_host_that_was_away(self):
-        text = QUIET + "Processes: unknown on dh2\n"
-        self.check(text, "unknown", away=["dh2"])
-        self.assertRaisesRegex(LabError, "db_query_server on dh2", self.check, text, "unknown")
+        text = WARNING.replace("Not running", "May be down")
+        self.check(text, "unknown", [QUERY], away=["dh2"], unknown=[QUERY])
+        self.assertRaisesRegex(LabError, "reachable host", self.check, text, "unknown", [QUERY], unknown=[QUERY])
 
     def test_first_lines(self):
         self.check(WARNING, "stopped", [QUERY])

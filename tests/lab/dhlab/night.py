@@ -14,7 +14,7 @@ if typing.TYPE_CHECKING:
 
 FIRST_LINES = 14  # of an account or a mail: what a reader sees without scrolling
 START_SECONDS = 45  # monit may need several cycles, and waits 8 s for each start that fails
-UNKNOWN = re.compile(r"unknown|not known", re.IGNORECASE)
+LABELS = re.compile(r"^ *(Not running|May be down):", re.MULTILINE)
 
 
 class Process(typing.NamedTuple):
@@ -31,6 +31,7 @@ class Account(typing.NamedTuple):
     state: str | None  # of the processes; None if the job has not asked
     missing: dict[Process, str]  # with the command that starts each
     started: set[Process]
+    unknown: frozenset[Process] = frozenset()  # those of `missing` whose monit has not answered
 
 
 def running(lab: "Lab") -> set[Process]:
@@ -58,7 +59,8 @@ def read_account(lab: "Lab", host: str, job: str) -> Account:
 
     return Account(lab.exec(host, ["dhetcd", "show", job]).stdout, told.get("state"),
                    {process(row): row["command"] for row in told.get("missing", [])},
-                   {process(row) for row in told.get("started", [])})
+                   {process(row) for row in told.get("started", [])},
+                   frozenset(process(row) for row in told.get("missing", []) if row.get("unknown")))
 
 
 def lines_about(lab: "Lab", text: str, host: str) -> list[str]:
@@ -71,11 +73,11 @@ def check_first_lines(lab: "Lab", account: Account, text: str, what: str) -> Non
     """`text` is the account, or the body of its mail."""
     first = "\n".join(text.splitlines()[:FIRST_LINES])
     if not account.missing:
-        if "Not running" in text:
+        if LABELS.search(text):
             raise LabError(f"{what} warns although no process is missing: {first}")
         return
 
-    if not text.startswith("Deephaven") or "Not running" not in first:
+    if not text.startswith("Deephaven") or not LABELS.search(first):
         raise LabError(f"{what} does not begin with the missing processes: {first}")
     for process, command in account.missing.items():
         if not any(process.name in line for line in lines_about(lab, text, process.host)):
@@ -96,19 +98,17 @@ def check_mail(lab: "Lab", account: Account, mail: str) -> None:
 
 def check(lab: "Lab", account: Account, before: set[Process], away: typing.Collection[str] = ()) -> None:
     """Each process that ran before the job runs, or the account's first lines name it. The hosts in `away` may have
-    been unreachable when the job asked; of those it is enough to say that their state is unknown."""
+    been unreachable when the job asked; only their processes may be called unknown."""
     check_first_lines(lab, account, account.text, "the account")
-    if (account.state == "stopped") != bool(account.missing):
+    if (account.state == "stopped") != bool(account.missing.keys() - account.unknown):
         raise LabError(f"the processes are called '{account.state}', and missing are: {listed(account.missing)}")
     if re.search(r"^\W*(\d+\W+)?install\s.*\bundone\b|\bundone\W+install\s", account.text, re.MULTILINE):
         raise LabError(f"the installer's run is shown as undone: {account.text}")
-
-    excused = {host for host in away if account.state != "as-before"
-               and any(UNKNOWN.search(line) for line in lines_about(lab, account.text, host))}
+    if any(process.host not in away for process in account.unknown):
+        raise LabError(f"a process of a reachable host is called unknown: {account.text}")
 
     def is_told() -> bool:
-        untold = {process for process in before - running(lab) - account.missing.keys()
-                  if process.host not in excused and lab.host(process.host).init_pid()}
+        untold = {one for one in before - running(lab) - account.missing.keys() if lab.host(one.host).init_pid()}
         if untold:
             first = "\n".join(account.text.splitlines()[:FIRST_LINES])
             raise LabError(f"{listed(untold)}; the account has '{account.state}', and begins: {first}")

@@ -295,7 +295,7 @@ class Grow:
         for process, command in account.missing.items():
             lab.exec(process.host, ["bash", "-c", command], timeout=120)
         for host, name in lab.missing_processes():
-            if (host, name) not in account.missing:
+            if (host, name) not in account.missing.keys() - account.unknown:
                 lab.dh_monit(host, "start", name)
         lab.wait_processes()
 
