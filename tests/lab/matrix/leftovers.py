@@ -12,6 +12,7 @@ from dhlab import cgroup
 # The names of files that are written beside others, and of those that belong there.
 TREES = ("/etc", "/var/lib/dhetcd", "/usr/illumon", "/root", "/tmp")
 OURS = ("dhetcd-recover", "dhetcd-add")
+FAIL_WITH_JOB = ("dhetcd-add@", "dhetcd-scheduled@")  # These units have their job's result.
 # As the kernel cuts their names.
 PROCESSES = ("ssh", "dhetcd-worker", "systemd-stdio-b")
 UNITS = ("dhetcd-job-", "dhetcd-exec-", "dhetcd-host-", "dhetcd-probe-", "dhetcd-install-", "dhetcd-installer-",
@@ -31,7 +32,7 @@ def ask(lab, host, service, method):
 
 def units(lab, host):
     for name, _, _, state, _, _, _, job, verb, _ in ask(lab, host, "systemd1", "ListUnits"):
-        if name.startswith(UNITS) or state == "failed" and not name.startswith("dhetcd-add@"):
+        if name.startswith(UNITS) or state == "failed" and not name.startswith(FAIL_WITH_JOB):
             yield f"{state} unit {name}"
         if job:
             yield f"job of systemd: {verb} {name}"
