@@ -97,7 +97,7 @@ ran before the installer: _configuration_server_, then _authentication_server_, 
 - etcd serves, with the members from before the job; and
 - _/usr/illumon/latest_ is unchanged on each of the job's hosts that had it.
 
-Where monit itself is stopped, the job runs "dh_monit up", if all of that host's processes ran before. In every other case dhetcd starts and stops none.
+Where monit itself is stopped, the job starts its unit and runs "dh_monit up", if all of that host's processes ran before. In every other case dhetcd starts and stops none.
 
 It never runs the installer again by itself, so the installation stays unfinished. The account and the finding *installation-unfinished* have the
 command that finishes it, and the commands that give the new nodes up. The backup from before the installer has an ID of its own, and is kept as long

@@ -96,7 +96,7 @@ program should run only those that it knows.
 	Absent if the job has not asked monit. *state* is "as-before", "stopped" or "unknown". *running* counts the processes that run as before.
 	*missing*, *started* (by the job) and *outdated* (older than their client files) list processes, and *unchecked* lists hosts. An element has *host*,
 	and perhaps *name*, *status*, *command* and *unknown*. *not_started* says why the job has started none, and *outdated_known* whether monit could
-	tell of all processes.
+	tell of all processes. *configuration_server_down* is true if monit lists one, and none runs.
 
 *unfinished_installation*
 	An object with *text* and the command *finish*; perhaps also with the command *give_up*, and with *host* if they are for another one.

@@ -29,12 +29,17 @@ bool deephaven_may_be_left_stopped(const JobView *view) {
 
         if (!note || !view->unfinished_installation || note->n_missing > 0)
                 return false;
-        return note->n_unchecked > 0 || streq(note->state, DEEPHAVEN_UNKNOWN);
+        return note->configuration_server_down || note->n_unchecked > 0 || streq(note->state, DEEPHAVEN_UNKNOWN);
 }
 
 static int add_doubt(JobView *view) {
         _cleanup_strv_ char **hosts = NULL;
         _cleanup_free_ char *list = NULL;
+
+        if (view->deephaven->configuration_server_down)
+                return job_view_add_line(view, "Deephaven",
+                                         "its configuration_server is not running, and did not run before this job "
+                                         "either. See: dhetcd doctor");
 
         FOREACH_ITEM (host, view->deephaven, unchecked)
                 if (strv_append(&hosts, host->host ?: "?") < 0)

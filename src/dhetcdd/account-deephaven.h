@@ -8,7 +8,7 @@
 /* Returns a few words on the processes that are missing, for a headline; NULL if none is. `note` may be NULL. */
 char *job_describe_missing(const DeephavenNote *note);
 
-/* Returns whether the installation is unfinished, and the processes of some host are unknown. */
+/* Returns whether the installation is unfinished, and Deephaven was down already, or is unknown on some host. */
 bool deephaven_may_be_left_stopped(const JobView *view);
 
 /* Adds what has to lead the account: each process that ran before the job, and does not now. */

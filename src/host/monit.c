@@ -9,6 +9,7 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "deephaven/installer.h"
+#include "deephaven/monit-output.h"
 #include "deephaven/vendor-scripts.h"
 #include "protocol/deadlines.h"
 #include "systemd/transient-unit.h"
@@ -16,6 +17,7 @@
 #include "systemd/unit-io.h"
 #include "systemd/unit-leftovers.h"
 
+#define MONIT_UNIT "monit.service"
 #define STOP_TIMEOUT (2 * USEC_PER_SEC) /* from SIGTERM to SIGKILL */
 #define GRACE (5 * USEC_PER_SEC)        /* how much longer than the unit's own timeouts dhetcd waits */
 
@@ -113,6 +115,45 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
         if (r < 0)
                 return fail_to_read(reterr, r, "the output of dh_monit", MONIT_OUTPUT_SIZE_MAX);
         return 0;
+}
+
+static int monit_answers(const Call *c, const AdminUser *admin, char **reterr) {
+        _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
+        _cleanup_free_ char *output = NULL;
+        int r;
+
+        r = monit_ask(c, admin, "summary", &output, reterr);
+        if (r < 0)
+                return r;
+
+        r = monit_output_parse(output, &facts);
+        if (r < 0)
+                return r;
+
+        return facts.answered;
+}
+
+int monit_start_unit(const Call *c, const AdminUser *admin, char **reterr) {
+        _cleanup_(unit_state_done) UnitState state = {};
+        uint64_t deadline;
+        int r;
+
+        r = unit_read_state(c->bus, MONIT_UNIT, &state, reterr);
+        if (r < 0)
+                return r;
+        if (state.left_usec == 0 || streq(state.active_state, "active"))
+                return 0;
+
+        r = unit_run_verb(c->bus, "StartUnit", MONIT_UNIT, MONIT_RETURN_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        for (deadline = now_boot() + MONIT_RETURN_TIMEOUT; now_boot() < deadline; sleep(1)) {
+                r = monit_answers(c, admin, reterr);
+                if (r != 0)
+                        return r;
+        }
+        return fail(reterr, -ETIMEDOUT, MONIT_UNIT " was started, but monit does not answer");
 }
 
 int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, char **reterr) {

@@ -51,6 +51,7 @@ DEFINE_RECORD(DeephavenNote, deephaven_note,
         FIELD(not_started),
         FIELD_LIST(unchecked, process_note),
         FIELD_LIST(outdated, process_note),
+        FIELD(configuration_server_down, .empty = EMPTY_OMIT),
         FIELD(outdated_known));
 
 DEFINE_RECORD(UnfinishedInstallation, unfinished_installation,

@@ -70,7 +70,8 @@ typedef struct DeephavenNote {
         size_t n_unchecked;
         ProcessNote *outdated; /* the processes that began before their host's client files changed */
         size_t n_outdated;
-        bool outdated_known; /* that list is complete */
+        bool configuration_server_down; /* monit lists one, and none runs */
+        bool outdated_known;            /* that list is complete */
 } DeephavenNote;
 DECLARE_RECORD_PART(DeephavenNote, deephaven_note);
 

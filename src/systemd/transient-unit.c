@@ -244,3 +244,34 @@ int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, ch
 
         return unit_run(bus, m, u->name, timeout, ret_result, reterr);
 }
+
+int transient_scope_run(sd_bus *bus, const char *name, const char *description, const uint32_t *pids, size_t n,
+                        uint64_t timeout, char **reterr) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        Properties p = {};
+        int r;
+
+        assert(name);
+        assert(pids && n > 0);
+
+        r = sd_bus_message_new_method_call(bus, &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                           "StartTransientUnit");
+        if (r < 0)
+                return r;
+
+        p.message = m;
+        RET_GATHER(p.error, sd_bus_message_append(m, "ss", name, "fail"));
+        RET_GATHER(p.error, sd_bus_message_open_container(m, 'a', "(sv)"));
+        add_string(&p, "Description", description);
+        add_string(&p, "CollectMode", "inactive-or-failed");
+        if (open_property(&p, "PIDs", "au")) {
+                RET_GATHER(p.error, sd_bus_message_append_array(m, 'u', pids, n * sizeof(uint32_t)));
+                close_property(&p);
+        }
+        RET_GATHER(p.error, sd_bus_message_close_container(m));
+        RET_GATHER(p.error, sd_bus_message_append(m, "a(sa(sv))", 0));
+        if (p.error < 0)
+                return p.error;
+
+        return unit_run(bus, m, name, timeout, /* ret_result= */ NULL, reterr);
+}

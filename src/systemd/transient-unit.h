@@ -56,3 +56,7 @@ int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, ch
 
 /* Returns the call of StartTransientUnit, for an event loop that sends it asynchronously. */
 int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message **ret) _must_check_;
+
+/* Moves running processes into a new scope outside dhetcd's slice, and waits until it is active. */
+int transient_scope_run(sd_bus *bus, const char *name, const char *description, const uint32_t *pids, size_t n,
+                        uint64_t timeout, char **reterr) _must_check_;

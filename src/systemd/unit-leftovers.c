@@ -8,7 +8,7 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "unit-run.h"
+#include "transient-unit.h"
 
 #define ROUNDS_MAX 8U
 #define PIDS_MAX 1024U /* in one round */
@@ -41,43 +41,14 @@ static int list_processes(sd_bus *bus, const char *unit, Pids *ret, char **reter
         return 0;
 }
 
-static int append_pids(sd_bus_message *m, const Pids *pids) {
-        int r = 0;
-
-        RET_GATHER(r, sd_bus_message_open_container(m, 'r', "sv"));
-        RET_GATHER(r, sd_bus_message_append(m, "s", "PIDs"));
-        RET_GATHER(r, sd_bus_message_open_container(m, 'v', "au"));
-        RET_GATHER(r, sd_bus_message_append_array(m, 'u', pids->items, pids->n * sizeof(uint32_t)));
-        RET_GATHER(r, sd_bus_message_close_container(m));
-        RET_GATHER(r, sd_bus_message_close_container(m));
-        return r;
-}
-
 static int start_scope(sd_bus *bus, const char *unit, const Pids *pids, char **reterr) {
         _cleanup_free_ char *scope = format("deephaven-%" PRIu64 ".scope", now_boot()),
                             *description = format("Processes that %s has started", unit);
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        int r;
 
         if (!scope || !description)
                 return -ENOMEM;
 
-        r = sd_bus_message_new_method_call(bus, &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
-                                           "StartTransientUnit");
-        if (r < 0)
-                return r;
-
-        RET_GATHER(r, sd_bus_message_append(m, "ss", scope, "fail"));
-        RET_GATHER(r, sd_bus_message_open_container(m, 'a', "(sv)"));
-        RET_GATHER(r, sd_bus_message_append(m, "(sv)", "Description", "s", description));
-        RET_GATHER(r, sd_bus_message_append(m, "(sv)", "CollectMode", "s", "inactive-or-failed"));
-        RET_GATHER(r, append_pids(m, pids));
-        RET_GATHER(r, sd_bus_message_close_container(m));
-        RET_GATHER(r, sd_bus_message_append(m, "a(sa(sv))", 0));
-        if (r < 0)
-                return r;
-
-        return unit_run(bus, m, scope, SCOPE_TIMEOUT, NULL, reterr);
+        return transient_scope_run(bus, scope, description, pids->items, pids->n, SCOPE_TIMEOUT, reterr);
 }
 
 int unit_release_leftovers(sd_bus *bus, const char *unit, char **reterr) {

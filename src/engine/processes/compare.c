@@ -124,6 +124,20 @@ static void list_outdated(const DeephavenFacts *now, DeephavenNote *note) {
         }
 }
 
+static bool configuration_server_is_down(const DeephavenFacts *now, size_t n) {
+        bool listed = false;
+
+        for (size_t i = 0; i < n; i++)
+                FOREACH_ITEM (process, now + i, processes) {
+                        if (process_rank(process->name) != RANK_CONFIGURATION)
+                                continue;
+                        if (process->running)
+                                return false;
+                        listed = true;
+                }
+        return listed;
+}
+
 static const char *find_state(const DeephavenFacts *before, size_t n, const DeephavenNote *note) {
         FOREACH_ITEM (process, note, missing)
                 if (!process->unknown)
@@ -173,6 +187,7 @@ int processes_compare(const DeephavenFacts *before, const DeephavenFacts *now, s
                 list_outdated(now + i, ret);
         }
 
+        ret->configuration_server_down = configuration_server_is_down(now, n);
         ret->state = find_state(before, n, ret);
         return 0;
 }

@@ -134,7 +134,7 @@ static bool all_were_running(const DeephavenFacts *before) {
         return true;
 }
 
-/* Only "dh_monit up" starts a stopped monit. It starts every process, also one that a person had stopped. */
+/* A stopped monit comes back with every process, also one that a person had stopped. */
 static int choose_to_start(Conclusion *c, size_t index, ProcessRank rank) {
         const DeephavenFacts *before = c->before + index, *now = c->hosts.facts + index;
         ProcessHost *host = c->hosts.items + index;

@@ -7,6 +7,17 @@
 #include "host/monit.h"
 #include "protocol/deephaven-facts.h"
 
+/* The vendor does not document that "dh_monit up" starts the unit, without which nothing is supervised. */
+static int start_all(const Call *c, const AdminUser *admin, char **reterr) {
+        int r;
+
+        r = monit_start_unit(c, admin, reterr);
+        if (r < 0)
+                return r;
+
+        return monit_tell(c, admin, "up", /* name= */ NULL, reterr);
+}
+
 int start_processes_run(const Call *c, json_t **ret, char **reterr) {
         const StartProcessesRequest *request = &c->request.start_processes;
         _cleanup_(admin_user_done) AdminUser admin = {};
@@ -24,7 +35,7 @@ int start_processes_run(const Call *c, json_t **ret, char **reterr) {
                 return r;
 
         if (request->all)
-                return monit_tell(c, &admin, "up", /* name= */ NULL, reterr);
+                return start_all(c, &admin, reterr);
 
         STRV_FOREACH (name, request->names) {
                 _cleanup_free_ char *why = NULL;

@@ -231,6 +231,10 @@ class ProcessesAtNight(NightCase):
         self.assert_left_stopped(job, "has changed /usr/illumon/latest")
         self.assertEqual(len([f for f in self.findings() if f["id"] == "deephaven-down"]), 3)
 
+        again = self.failed_night()
+        self.assertIn("did not run before this job either", again["account"][0]["text"])
+        self.assertIn("Deephaven may not be running", again["headline"])
+
         self.typed(job["unfinished_installation"]["finish"])
         self.lab.wait_processes()
         self.assert_voters(2)
