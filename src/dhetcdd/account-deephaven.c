@@ -126,6 +126,7 @@ static int add_installation(JobView *view) {
         RET_GATHER(r, job_view_add_line(view, "To finish it", "%s%s", where, unfinished->finish));
         if (unfinished->give_up)
                 RET_GATHER(r, job_view_add_line(view, "To give it up", "%s%s", where, unfinished->give_up));
+        RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The installer may stop Deephaven again."));
         if (view->first_backup)
                 RET_GATHER(r, job_view_add_line(view, "Backup", "%s has etcd's data from before the installer",
                                                 view->first_backup));

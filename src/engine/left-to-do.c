@@ -146,6 +146,8 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
                           format("Add the new nodes of cluster.cnf to the cluster, best after \"%s\"",
                                  advise(NULL, "dhetcd rehearse")),
                           format("dhetcd add %s", hosts));
+        else if (s->job.edited_cnf)
+                leave_surplus(s, others, ", but only if you give the new nodes up");
         else
                 leave_surplus(s, others, ", unless you add them to the cluster first");
 }

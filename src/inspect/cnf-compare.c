@@ -62,20 +62,6 @@ const char *cnf_node_label(const CnfNode *node) {
         return node->host && cnf_host_is_valid(node->host) ? node->host : NULL;
 }
 
-/* The value becomes part of a command that root may paste. */
-static const char *find_local_dir(const ClusterCnf *cnf) {
-        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._+-";
-
-        for (size_t i = 0; i < cnf->n_entries; i++) {
-                const char *value = cnf->entries[i].value;
-
-                if (streq(cnf->entries[i].key, "DH_LOCAL_DIR") && *value == '/' && strlen(value) < 256 &&
-                    value[strspn(value, plain)] == '\0')
-                        return value;
-        }
-        return NULL;
-}
-
 static bool is_member_node(const CnfNode *node, char *const *members) {
         STRV_FOREACH (address, node->addresses)
                 if (strv_contains(members, *address))
@@ -132,7 +118,7 @@ char *find_installer_dir(void) {
         if (dir || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return dir;
 
-        return copy_or_null(find_local_dir(cnf));
+        return copy_or_null(cluster_cnf_local_dir(cnf));
 }
 
 int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,

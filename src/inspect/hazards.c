@@ -33,7 +33,7 @@ static const struct {
           .avoided = true },
         { V(3, 5, 1), V(3, 5, 20),
           "promotions are not written to the v3 store (etcd#19557, etcd#20793), so etcd may not start after an upgrade "
-          "to 3.6; upgrade to the newest 3.5 first" },
+          "to 3.6; that does not affect this job, but upgrade to the newest 3.5 before 3.6" },
 };
 
 void version_hazards(const char *version, json_t *list, json_t *avoided) {

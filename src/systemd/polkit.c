@@ -134,7 +134,7 @@ static int deny(const Question *q, sd_bus_error *reterr) {
                 reterr, SD_BUS_ERROR_ACCESS_DENIED,
                 q->silent
                         ? "%s is not allowed: polkit does not answer for %s. Install polkit, or run the command as root"
-                        : "%s is not allowed: polkit denies %s to this user",
+                        : "%s is not allowed: polkit denies %s to this user. Run the command with sudo",
                 member, q->action);
 }
 

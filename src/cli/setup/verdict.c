@@ -3,10 +3,13 @@
 #include "verdict.h"
 
 #include "basic/error.h"
+#include "basic/fs.h"
 #include "cli/cli.h"
+#include "deephaven/cnf/cluster-cnf.h"
 #include "protocol/probe.h"
 
 #define PLAN_SECONDS 300U
+#define PLACEHOLDER "INSTALLER-FOLDER"
 #define EXAMPLE_DATE "--on 'Sat 02:00' --until 05:00"
 
 /* The job for which the nodes were set up. */
@@ -70,7 +73,7 @@ static void print_forecast(const NextJob *j, const PlanAnswer *plan) {
 
         printf("The %s would take about %u s, ", j->old ? "replacement" : "addition", plan->forecast->seconds);
         if (outage > 0)
-                printf("up to %u s of them without writes.\n", outage);
+                printf("up to %u s of them without writes to etcd.\n", outage);
         else
                 puts("and no outage is expected.");
         printf("Afterwards: %u voting members. ", plan->forecast->members_after);
@@ -79,15 +82,30 @@ static void print_forecast(const NextJob *j, const PlanAnswer *plan) {
         fflush(stdout);
 }
 
+/* Returns the folder from which Deephaven was installed, if that is on this host. Caller frees. */
+static char *find_installer(void) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        const char *dir;
+
+        if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
+                return NULL;
+
+        dir = cluster_cnf_local_dir(cnf);
+        return dir && path_exists(dir) != 0 ? strdup(dir) : NULL;
+}
+
 static void print_next_command(const NextJob *j) {
+        _cleanup_free_ char *installer = find_installer();
+
         if (j->old)
                 fprintf(stderr, "To replace the member that is down%s, run:\n  %sdhetcd replace %s\n",
                         j->bare ? ", once the vendor's installer has put Deephaven there" : "", j->sudo, j->words);
-        else if (j->bare)
+        else if (j->bare || installer)
                 fprintf(stderr,
-                        "To schedule the vendor's installer and the addition, run:\n"
-                        "  %sdhetcd schedule --installer-dir=INSTALLER-FOLDER %s " EXAMPLE_DATE "\n",
-                        j->sudo, j->words);
+                        "Rehearse, and then schedule the vendor's installer and the addition:\n"
+                        "  %sdhetcd rehearse --installer-dir=%s %s\n"
+                        "  %sdhetcd schedule --installer-dir=%s %s " EXAMPLE_DATE "\n",
+                        j->sudo, installer ?: PLACEHOLDER, j->words, j->sudo, installer ?: PLACEHOLDER, j->words);
         else
                 fprintf(stderr,
                         "To schedule it (with --installer-dir=, the vendor's installer runs too), run:\n"

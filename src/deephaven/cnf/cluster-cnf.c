@@ -515,3 +515,17 @@ int cluster_cnf_read(const char *path, ClusterCnf **ret, char **reterr) {
 
         return cluster_cnf_parse(text, size, ret, reterr);
 }
+
+/* The value becomes part of a command that root may paste. */
+const char *cluster_cnf_local_dir(const ClusterCnf *cnf) {
+        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._+-";
+
+        for (size_t i = 0; i < cnf->n_entries; i++) {
+                const char *value = cnf->entries[i].value;
+
+                if (streq(cnf->entries[i].key, "DH_LOCAL_DIR") && *value == '/' && strlen(value) < 256 &&
+                    value[strspn(value, plain)] == '\0')
+                        return value;
+        }
+        return NULL;
+}

@@ -71,7 +71,8 @@ static inline bool cluster_cnf_has_generated(const ClusterCnf *c) {
 /* Entry DH_NODE_node_SUFFIX above the generated part, or NULL. */
 const CnfEntry *cluster_cnf_find(const ClusterCnf *c, unsigned node, const char *suffix);
 const char *cluster_cnf_value(const ClusterCnf *c, unsigned node, const char *suffix); /* NULL if absent or empty */
-const char *cluster_cnf_domain(const ClusterCnf *c);                                   /* DH_DOMAIN_ROOT, or NULL */
+const char *cluster_cnf_local_dir(const ClusterCnf *cnf); /* DH_LOCAL_DIR; NULL unless it is a plain path */
+const char *cluster_cnf_domain(const ClusterCnf *c);      /* DH_DOMAIN_ROOT, or NULL */
 /* The value of the host key, else HOST, NAME or ADDRESS; or NULL. */
 const char *cluster_cnf_host(const ClusterCnf *c, unsigned node);
 bool cluster_cnf_is_etcd(const ClusterCnf *c, unsigned node);

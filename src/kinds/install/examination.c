@@ -232,6 +232,8 @@ static int check_cnf_fits(Work *w, const Installer *i, char *const *members, cha
         return 0;
 }
 
+#define VERSION_SIZE_MAX 64U
+
 /* The vendor names the folder of a version after it. Returns NULL if the version is unknown. Caller frees. */
 static char *find_installed_version(const char *wanted) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
@@ -246,14 +248,21 @@ static char *find_installed_version(const char *wanted) {
         return copy_or_null(installer_setting(&(Installer){ .cnf = cnf }, "DH_VERSION"));
 }
 
+/* Another account has written the value, which may also be an expression of the shell. */
+static bool version_is_plain(const char *version) {
+        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
+
+        return strlen(version) <= VERSION_SIZE_MAX && version[strspn(version, plain)] == '\0';
+}
+
 static char *describe_version(const Installer *i) {
         const char *wanted = installer_setting(i, "DH_VERSION");
         _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL;
 
-        if (!wanted || !cnf_host_is_valid(wanted))
+        if (!wanted || !version_is_plain(wanted))
                 return strdup("Whether it brings another version is unknown, since " CNF_FILE
-                              " has no usable DH_VERSION");
-        if (!installed || !cnf_host_is_valid(installed))
+                              " has no literal DH_VERSION");
+        if (!installed || !version_is_plain(installed))
                 return format("It installs version %s; whether that is another version is unknown", wanted);
         if (streq(wanted, installed))
                 return format("It installs the present version again, %s", wanted);

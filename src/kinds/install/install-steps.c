@@ -181,6 +181,8 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         (void) (note_unfinished(w, NULL) < 0);
         if (r < 0) {
                 program_log_end(w, INSTALLER_SCRIPT, &end);
+                if (reterr && *reterr)
+                        (void) attach_lines(*reterr, INSTALLER_SCRIPT, end.lines, /* restricted= */ true);
                 return r;
         }
 

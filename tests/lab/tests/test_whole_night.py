@@ -95,6 +95,11 @@ class BeforeTheInstaller(NightCase):
         for text in (job["headline"], job["text"], self.said("schedule", "--on=2098-01-01", AT, address(2))):
             self.assertIn("partial rehearsal", text)
 
+    def test_account_quotes_the_installer(self):
+        self.lab.exec("dh1", ["sed", "-i", "/^half_done/i fail 'no route to the moon'", f"{DIR}/master_install.sh"])
+        self.said("install", AT, expect=REFUSED)
+        self.assertIn("no route to the moon", json.dumps(self.shown()["account"]))
+
     def test_cnf_that_the_last_run_would_refuse(self):
         self.lab.write("dh1", CNF, cnf(3))
         self.assert_all_refuse(f"dhetcd cnf remove --installer-dir='{DIR}' {address(3)}")
@@ -227,6 +232,8 @@ class ProcessesAtNight(NightCase):
 
     def test_another_version_is_not_started(self):
         self.lab.set_switch("dh1", installer="upgrades")
+        self.lab.write("dh1", CNF, "DH_VERSION=1.20250601.002\n" + cnf(1))
+        self.assertIn("another version, 1.20250601.002 in place of 1.20250101.001", self.said("plan", AT, address(2)))
         job = self.failed_night()
         self.assert_left_stopped(job, "has changed /usr/illumon/latest")
         self.assertEqual(len([f for f in self.findings() if f["id"] == "deephaven-down"]), 3)
