@@ -90,7 +90,6 @@ class Pages(PagesCase):
         self.type("adding-nodes", "Prepare the new nodes")
         self.assertIn("is expected to succeed", self.type("adding-nodes", "Rehearse"))
         self.assertIn("with success", self.type("adding-nodes", "Or at night", 0))
-        self.type("adding-nodes", "Or at night", 1)
         self.type("adding-nodes", "Add them now")
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
         self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir=/opt/deephaven/installer"])
