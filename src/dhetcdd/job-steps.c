@@ -43,16 +43,24 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
         return 0;
 }
 
+/* A job of release 1.3.0 or earlier lacks this note. Its backup keeps the state that scripts have read. */
+static bool is_of_earlier_release(const TxnRecords *records) {
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, "note") && streq(record->key, "deephaven-before"))
+                        return false;
+        return true;
+}
+
 /* An undo covers all steps that were begun, but those whose results last. A job that ends as refused or failed
  * has undone nothing. */
-static void apply_to_all(JobView *view, const JobKind *kind, const TxnRecord *record) {
+static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_release, const TxnRecord *record) {
         const char *end = streq(record->type, "end") ? record->state : NULL;
 
         FOREACH_ITEM (step, view, steps) {
                 if (streq(step->state, "skipped"))
                         continue;
 
-                if (job_step_lasts(kind, step->step)) {
+                if (job_step_lasts(kind, step->step) && !(earlier_release && streq(step->step, "backup"))) {
                         if (end && !streq(end, "stuck") && step->ended_usec == 0)
                                 step->state = "failed";
                 } else if (streq(record->type, "undo")) {
@@ -70,6 +78,7 @@ static void apply_to_all(JobView *view, const JobKind *kind, const TxnRecord *re
 
 int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) {
         JobView added = {};
+        bool earlier_release;
         JobStep *all;
 
         if (!records)
@@ -81,9 +90,10 @@ int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *rec
         for (size_t i = 0; i < view->n_steps; i++)
                 all[i] = view->steps[i];
         added.steps = all + view->n_steps;
+        earlier_release = is_of_earlier_release(records);
 
         FOREACH_ITEM (record, records, items) {
-                apply_to_all(&added, kind, record);
+                apply_to_all(&added, kind, earlier_release, record);
                 for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
                         if (streq(meanings[i].type, record->type) &&
                             apply_to_step(&added, &view->pool, record, meanings[i].state) < 0)
