@@ -127,6 +127,15 @@ static int await_processes(Conclusion *c, ProcessRank up_to) {
 
 /* ---- starting ---- */
 
+/* monit itself starts a process that it monitors, as after a boot of that host. */
+static bool needs_start(const DeephavenProcess *before, const DeephavenFacts *now) {
+        const DeephavenProcess *present = deephaven_find_process(now, before->name);
+
+        if (!process_is_missing(before, now))
+                return false;
+        return !now->answered || (present && present->stopped);
+}
+
 static bool all_were_running(const DeephavenFacts *before) {
         FOREACH_ITEM (process, before, processes)
                 if (!process->running)
@@ -146,7 +155,7 @@ static int choose_to_start(Conclusion *c, size_t index, ProcessRank rank) {
                 return 0;
 
         FOREACH_ITEM (process, before, processes) {
-                if (process_rank(process->name) != rank || !process_is_missing(process, now))
+                if (process_rank(process->name) != rank || !needs_start(process, now))
                         continue;
                 if (strv_append(&names, process->name) < 0)
                         return -ENOMEM;
@@ -195,7 +204,7 @@ static int remember_missing(Conclusion *c) {
 
         for (size_t i = 0; i < c->hosts.n; i++)
                 FOREACH_ITEM (process, c->before + i, processes)
-                        if (process_is_missing(process, c->hosts.facts + i))
+                        if (needs_start(process, c->hosts.facts + i))
                                 c->missed[c->n_missed++] = (Missed){ .host = i, .before = process };
         return 0;
 }
