@@ -76,7 +76,6 @@ int account_add_missing(JobView *view) {
 
 static int add_running(JobView *view) {
         const DeephavenNote *note = view->deephaven;
-        bool one = note->running == 1;
 
         if (note->n_missing > 0 || deephaven_may_be_left_stopped(view))
                 return 0;
@@ -85,9 +84,11 @@ static int add_running(JobView *view) {
         if (note->running == 0)
                 return job_view_add_line(view, "Deephaven",
                                          "monit listed none of its processes as running before the job");
+        if (note->running == 1)
+                return job_view_add_line(view, "Deephaven", "its process on the job's hosts runs as before (1)");
 
-        return job_view_add_line(view, "Deephaven", "its %s on the job's hosts %s as before (%u)",
-                                 one ? "process" : "processes", one ? "runs" : "run", note->running);
+        return job_view_add_line(view, "Deephaven", "its processes on the job's hosts run as before (%u)",
+                                 note->running);
 }
 
 static int add_started(JobView *view) {

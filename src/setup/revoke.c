@@ -155,11 +155,10 @@ static int revoke_hosts(Action *a, char *const *addresses, char **reterr) {
                         int r;
 
                         r = revoke_host(a, accounts[i], *address, &why);
-                        if (r >= 0)
-                                continue;
-
-                        (void) fail_prefix(&why, r, "%s may still have access", *address);
-                        first = fail_also(reterr, first, r, why);
+                        if (r < 0) {
+                                (void) fail_prefix(&why, r, "%s may still have access", *address);
+                                first = fail_also(reterr, first, r, why);
+                        }
                 }
 
         a->answer.checked = first == 0;

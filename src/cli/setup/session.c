@@ -549,13 +549,15 @@ static int attempt_login(Login *login, Attempt a, Session *s) {
                 return r;
 
         r = wait_for_root(login, &a, s);
-        if (r >= 0)
-                return 0;
-
-        if (a.passwords > 0) /* a password that may be wrong would count as a failure on each further host */
-                forget_password(login);
-        end_process(s);
-        return r == -ECONNRESET && !a.at_sudo && has_key_warning(s) ? -EKEYREVOKED : r;
+        if (r < 0) {
+                if (a.passwords > 0) /* a password that may be wrong would count as a failure on each further host */
+                        forget_password(login);
+                end_process(s);
+                if (r == -ECONNRESET && !a.at_sudo && has_key_warning(s))
+                        return -EKEYREVOKED;
+                return r;
+        }
+        return 0;
 }
 
 static bool ssh_has_failed(const Session *s) {

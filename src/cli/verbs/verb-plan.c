@@ -253,8 +253,8 @@ static int plan_usage(void) {
 }
 
 int verb_plan(int argc, char **argv) {
-        const JobKind *named = job_kind_from_string(argv[1]),
-                      *kind = named ?: job_kind_from_string(args.installer_dir ? "grow" : DEFAULT_KIND);
+        const char *default_kind = args.installer_dir ? "grow" : DEFAULT_KIND;
+        const JobKind *named = job_kind_from_string(argv[1]), *kind = named ?: job_kind_from_string(default_kind);
         char **words = argv + (named ? 2 : 1);
 
         if (!kind->previews)

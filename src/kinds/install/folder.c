@@ -145,25 +145,31 @@ static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *r
         return 0;
 }
 
-int folder_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) {
-        _cleanup_(installer_done) Installer owners = {};
-        _cleanup_free_ char *why = NULL;
-        uid_t owner;
-        int r;
+static int inspect_closed_folder(const char *dir, bool need_jar, const char *denial, Installer *ret, char **reterr) {
+        uid_t owner = find_likely_owner(dir);
 
-        r = installer_inspect(dir, need_jar, ret, &why);
-        if (r >= 0)
-                return ret->uid == 0 ? 0 : look_as_owner(dir, need_jar, ret->uid, &owners, reterr);
-        if (r != -EACCES)
-                return fail(reterr, r, "%s", error_text(why, r));
-
-        owner = find_likely_owner(dir);
         if (owner == 0)
-                return fail(reterr, r,
+                return fail(reterr, -EACCES,
                             "%s. Root is denied access, as on NFS with root_squash, so the folder's owner is unknown. "
                             "Let every account search the folders above it (chmod o+x), or copy it to a local disk",
-                            error_text(why, r));
+                            denial);
 
         installer_done(ret);
         return look_as_owner(dir, need_jar, owner, ret, reterr);
+}
+
+int folder_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) {
+        _cleanup_(installer_done) Installer owners = {};
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = installer_inspect(dir, need_jar, ret, &why);
+        if (r == -EACCES)
+                return inspect_closed_folder(dir, need_jar, error_text(why, r), ret, reterr);
+        if (r < 0)
+                return fail(reterr, r, "%s", error_text(why, r));
+        if (ret->uid == 0)
+                return 0;
+
+        return look_as_owner(dir, need_jar, ret->uid, &owners, reterr);
 }
